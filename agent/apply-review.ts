@@ -1,16 +1,38 @@
 import { phrase } from '../model/messages/language.ts';
 import { createControlRecord } from '../model/record.ts';
 import { templated } from '../model/statement.ts';
-import type { AgentState } from './agent-state.ts';
+import type { AgentOptions, AgentState } from './agent-state.ts';
+import type { AcceptedText } from './core.ts';
 import { applyReviewedOptions } from './monitor/monitor.ts';
-import type { AcceptedText, ReviewReload } from './review-reload.ts';
 import type { StepLog } from './step-log.ts';
 
-/** Applies what the owner has reviewed to a running agent, and journals each acceptance and its end once. */
-export function applyReview(agent: AgentState, log: StepLog, nowMs: number, { options, accepted }: ReviewReload): void {
+/** The options that `homeostat review` can change while the agent runs. */
+export type ReviewedOptions = Pick<
+  AgentOptions,
+  | 'integrations'
+  | 'playbooks'
+  | 'roles'
+  | 'guessedRoles'
+  | 'unreviewedProbes'
+  | 'sliSettings'
+  | 'profiles'
+  | 'waitingCommands'
+>;
+
+/** Replaces those options of a running agent. Call it between two steps. */
+export function applyReview(agent: AgentState, options: ReviewedOptions): void {
   agent.options = { ...agent.options, ...options };
   applyReviewedOptions(agent.monitor, agent.options);
-  const known = new Map(agent.knowledge.acceptedCommands);
+}
+
+/** Journals each acceptance of a command, and its end, once. */
+export function journalAcceptances(
+  { knowledge }: AgentState,
+  log: StepLog,
+  nowMs: number,
+  accepted: readonly AcceptedText[],
+): void {
+  const known = new Map(knowledge.acceptedCommands);
   for (const text of accepted) if (known.get(text.name) !== text.hash) log.note(acceptanceOf(text, nowMs));
   for (const [name, hash] of known) {
     if (accepted.some((text) => text.name === name)) continue;

@@ -22,7 +22,6 @@ import type {
   NotificationMessage,
   PagerAcknowledgement,
 } from './ports.ts';
-import type { ReviewReload } from './review-reload.ts';
 
 /** The result of an action call: the engine's response, or the reason that the agent did not send it. */
 export type ActionCallResult = EngineActionResponse<string | Statement>;
@@ -86,8 +85,11 @@ export type CoreInput =
   | ({ readonly type: 'fleet' } & FleetUpdate)
   | { readonly type: 'lease'; readonly grant: LeaseGrant | null }
   | { readonly type: 'stop'; readonly why: string | null }
-  | PolicyReload
-  | ReviewReload;
+  | { readonly type: 'accepted-commands'; readonly accepted: readonly AcceptedText[] }
+  | PolicyReload;
+
+/** An accepted entry of `commands.yaml`. Its `text` is for display, without secrets. */
+export type AcceptedText = Readonly<Record<'name' | 'workload' | 'text' | 'hash' | 'by' | 'at', string>>;
 
 /** The result of reading the policy file. With a `problem`, `policy` is the last valid one and `mode` is lowered. */
 export interface PolicyReload extends Pick<ControlRecord, 'rejectedFile'> {

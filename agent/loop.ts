@@ -6,7 +6,7 @@ import { competingModels } from '../model/prediction/own-model.ts';
 import { statement } from '../model/statement.ts';
 import type { AgentState } from './agent-state.ts';
 import { findIncidents } from './analyze/find-incidents.ts';
-import { applyReview } from './apply-review.ts';
+import { journalAcceptances } from './apply-review.ts';
 import { nodeGroupConditions } from './capacity/nodes/conditions.ts';
 import { planCapacity } from './capacity/plan-capacity.ts';
 import { answerDeferredCommands, handleOperatorCommand } from './commands.ts';
@@ -151,8 +151,8 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
       case 'policy':
         applyPolicyReload(agent, log, nowMs, input);
         break;
-      case 'reviewed':
-        applyReview(agent, log, nowMs, input);
+      case 'accepted-commands':
+        journalAcceptances(agent, log, nowMs, input.accepted);
         break;
       case 'fleet':
         applyPlatformLimits(agent, log, nowMs, input);

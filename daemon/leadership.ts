@@ -2,10 +2,10 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
+import { applyReview } from '../agent/apply-review.ts';
 import { alignKnowledgeToClock } from '../agent/knowledge/align-to-clock.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { Timer } from '../agent/ports.ts';
-import type { ReviewReload } from '../agent/review-reload.ts';
 import { type AgentShell, createAgentShell } from '../agent/shell.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { StoreConfig } from '../config/store.ts';
@@ -30,7 +30,7 @@ import { repeat } from './own-problems/repeat.ts';
 import { StoreOutage } from './own-problems/store-outage.ts';
 import type { ResourceUseWatcher } from './resource-use.ts';
 import { retainJournal } from './retain-journal.ts';
-import { reviewReloadOf } from './reviewed/review-reload.ts';
+import { type ReviewReload, reviewReloadOf } from './reviewed/review-reload.ts';
 import { standbyJournalReader } from './standby-rows.ts';
 import type { TimeSource } from './system-clock.ts';
 import { PolicyWatcher } from './watch-policy.ts';
@@ -134,11 +134,19 @@ export class Leadership {
     const shell = this.#shell ?? this.#standby?.shell;
     if (reviewed.refresh()) {
       this.#review = reviewReloadOf(reviewed, this.#options, this.#opened);
-      shell?.push(this.#review);
+      if (shell) this.#applyReview(shell);
     }
     const reload = this.#policyFile.reload(reviewed.definitions);
     if (reload) shell?.push(reload);
     return this.#policyFile.isValid;
+  }
+
+  #applyReview(shell: AgentShell): void {
+    const { options, accepted } = this.#review;
+    // A standby only watches, and has no playbooks.
+    applyReview(shell.agent, shell === this.#shell ? options : { ...options, playbooks: [] });
+    if (accepted.length + shell.agent.knowledge.acceptedCommands.size > 0)
+      shell.push({ type: 'accepted-commands', accepted });
   }
 
   get #agentOptions(): AgentOptions {
@@ -363,7 +371,7 @@ export class Leadership {
       { ...this.#shellOptions(), onRow },
     );
     this.#shell = shell;
-    shell.push(this.#review);
+    this.#applyReview(shell);
     if (!this.#options.shadows) this.#options.trouble.resolveInherited();
     this.#cleanups.push(() => shell.halt());
     this.#outage.setProblem(null);

@@ -88,11 +88,12 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const model = options.model ?? (await createLlmClientFromConfig(config));
   const keepBot =
     !(config.slack ?? config.discord) || shadows ? null : (await import('../chatops/supervise-bots.ts')).superviseBots;
+  const reviewed = new ReviewedFiles(config, options.rereadConfig, selfFault);
   const opened = new AsyncDisposableStack();
   opened.defer(selfFault.stop);
   try {
-    const { reloadTls, reloadPolicy, reviewed, ...served } = await serve(
-      { ...options, time, trouble: selfFault, model, keepBot },
+    const { reloadTls, reloadPolicy, ...served } = await serve(
+      { ...options, time, trouble: selfFault, model, keepBot, reviewed },
       opened,
     );
     const surroundings = new SurroundingsWatcher({ ...options, time, trouble: selfFault }, reloadTls);
@@ -115,32 +116,21 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
  * Opens and connects all parts of the daemon.
  * @param opened collects the resources to dispose of on shutdown
  */
-async function serve(given: Omit<LeadershipOptions, 'notifiers' | 'reviewed'>, opened: AsyncDisposableStack) {
+async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncDisposableStack) {
   const options = restrictPassiveGroupMember(given);
-  const { config, logger, time, trouble: selfFault } = options;
+  const { config, logger, time, trouble: selfFault, reviewed } = options;
   checkStateFormats(config.stateDir);
   const notifiers = incidentNotifiers(options, () => api);
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
   const isUnbound = (name: string, url: URL): boolean => isUnboundAddress(api.acting()?.monitor, name, url);
-  const reviewed = new ReviewedFiles(config, options.rereadConfig, selfFault);
-  const integrated = await openIntegrations(
-    options,
-    { ...time, calls, isUnboundAddress: isUnbound },
-    onProblem,
-    () => reviewed.actions,
-  );
+  const ports = { ...time, calls, isUnboundAddress: isUnbound };
+  const integrated = await openIntegrations(options, ports, onProblem, () => reviewed.actions);
   opened.defer(() => integrated.close());
   openStateDir(config);
   const names = openSecrets(options, opened);
   reviewed.refresh();
-  const { observed, looks, recorder, search } = observe(
-    { ...options, reviewed },
-    integrated,
-    names,
-    { ...time, calls },
-    () => api,
-  );
+  const { observed, looks, recorder, search } = observe(options, integrated, names, { ...time, calls }, () => api);
   const watched = withPager(observed, notifiers, () => api, config);
   const { slos, ...rest } = await withRunbooks(agentOptionsOf(options, watched), options);
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
@@ -177,20 +167,11 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers' | 'reviewed'>, o
   api.showProblems(() => selfFault.problems());
   const firstFleetSync = fleet?.startSync();
   const server = await openApiServer(options, joinAgentGroup(api, integrated.group, given), opened);
-  const leadership = new Leadership(
-    { ...options, notifiers, reviewed, fleet, inference },
-    agentOptions,
-    watched,
-    api,
-    watch,
-  );
+  const leadership = new Leadership({ ...options, notifiers, fleet, inference }, agentOptions, watched, api, watch);
   opened.defer(() => leadership.end());
   opened.defer(logUnhandledRejections(logger));
   opened.defer(announceNotifications(api, options));
-  // `llm:` alone consents only to questions. With `plans`, the model explains each incident from its brief instead.
-  const narrativeLanguage =
-    config.llm?.investigate && !config.llm.plans && !options.shadows ? config.llm.language : null;
-  opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguage));
+  opened.defer(recordIncidentChartsAndNarratives(api, api.investigator, time, narrativeLanguageOf(options)));
   opened.defer(() => api.investigator.close());
   // Load the fleet-wide policy limits before becoming active, or a plan taken over from the previous leader would be
   // aborted. An agent at a remote (edge) site uses its cached copy instead.
@@ -200,10 +181,13 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers' | 'reviewed'>, o
   opened.defer(startAgentHeartbeat(options, api, selfFault));
   opened.defer(pageIfNoInventory(() => api.status('brief'), selfFault, time, watched.collectors));
   logger.info({ host: config.api.host, port: server.port, cluster: config.cluster.id }, 'homeostat is running');
-  const { port, reloadTls } = server;
-  const reloadPolicy = () => leadership.reloadFiles();
-  return { port, acting: api.acting, reloadTls, reloadPolicy, reviewed, areModelsBusy: () => inference.isBusy };
+  const [{ port, reloadTls }, reloadPolicy] = [server, () => leadership.reloadFiles()];
+  return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
 }
+
+/** `llm:` alone consents only to questions. With `plans`, the model explains each incident from its brief instead. */
+const narrativeLanguageOf = ({ config: { llm }, shadows }: Pick<LeadershipOptions, 'config' | 'shadows'>) =>
+  llm?.investigate && !llm.plans && !shadows ? llm.language : null;
 
 /** The configured receivers. Each page gets a link to its incident and what the model has found. */
 function incidentNotifiers({ config, time }: Pick<LeadershipOptions, 'config' | 'time'>, api: () => LiveAgentApi) {

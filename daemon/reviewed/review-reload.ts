@@ -1,5 +1,6 @@
+import type { ReviewedOptions } from '../../agent/apply-review.ts';
+import type { AcceptedText } from '../../agent/core.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
-import type { ReviewedOptions, ReviewReload } from '../../agent/review-reload.ts';
 import { listCommands } from '../../config/commands/acceptance.ts';
 import type { Config } from '../../config/config.ts';
 import { commandTextOf } from '../../config/custom-action-definitions.ts';
@@ -29,7 +30,12 @@ export function reviewedOptionsOf(
   };
 }
 
-/** Tells the core what the reviewed files say now. */
+/** What the reviewed files say now, in the core's terms. */
+export interface ReviewReload {
+  readonly options: ReviewedOptions;
+  readonly accepted: readonly AcceptedText[];
+}
+
 export function reviewReloadOf(
   { config, commands, actions, waiting }: ReviewedFiles,
   { playbooks, integrations }: Pick<DaemonOptions, 'playbooks' | 'integrations'>,
@@ -38,7 +44,6 @@ export function reviewReloadOf(
   const sources = { ...opened, roles: withProbeRole(opened.roles, probesIn(config.slis)) };
   const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), sources);
   return {
-    type: 'reviewed',
     options: { ...options, waitingCommands: waiting },
     accepted: listCommands(commands).flatMap((listed) => {
       const { name, workload, accepted } = listed.entry;

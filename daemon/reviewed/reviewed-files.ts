@@ -18,7 +18,7 @@ import { stampOfFiles } from './file-stamp.ts';
 /** The configuration as it is on disk now, or what is wrong with it. */
 export type RereadConfig = Config | { readonly problems: readonly Problem[] };
 
-type Trouble = Pick<AgentFaultTracker, 'report' | 'clear'>;
+type FaultTracker = Pick<AgentFaultTracker, 'report' | 'clear'>;
 
 /** Follows what `homeostat review` writes besides the policy: the commands, the roles, the probes and the profiles. */
 export class ReviewedFiles {
@@ -31,15 +31,15 @@ export class ReviewedFiles {
   actions: readonly DeclaredAction[] = [];
   definitions: readonly CustomActionDefinition[] = [];
   readonly #reread: (() => RereadConfig) | undefined;
-  readonly #trouble: Trouble;
+  readonly #faults: FaultTracker;
   #written: Commands | undefined;
   #isAdopted = false;
   readonly #stamps = { commands: 'unread', settings: '', unsettled: '' };
 
-  constructor(config: Config, rereadConfig: (() => RereadConfig) | undefined, trouble: Trouble) {
+  constructor(config: Config, rereadConfig: (() => RereadConfig) | undefined, faults: FaultTracker) {
     this.config = config;
     this.#reread = rereadConfig;
-    this.#trouble = trouble;
+    this.#faults = faults;
     this.#stamps.settings = this.#stampOfSettings();
     this.actions = config.actions ?? [];
   }
@@ -92,9 +92,9 @@ export class ReviewedFiles {
       this.actions = declaredActionsOf(this.config, this.commands);
       this.definitions = customActionDefinitions(this.actions);
     }
-    if (problem === undefined) this.#trouble.clear('commands');
+    if (problem === undefined) this.#faults.clear('commands');
     else
-      void this.#trouble.report('commands', {
+      void this.#faults.report('commands', {
         code: problem.code,
         localizedMessage: () => t`the commands were not read again: ${problem.where}: ${redactText(problem.message)}`,
         wayOut: phrase('fix the file; `homeostat doctor` lists all of its errors'),

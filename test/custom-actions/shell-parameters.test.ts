@@ -24,6 +24,8 @@ test.each([
 
 test.each([
   'drain $1',
+  'eval "$1"',
+  'sql -c "drop table "$1""',
   'psql -c "delete from jobs where id = $1"',
   'psql -c "$1"',
   'psql --command="$1"',

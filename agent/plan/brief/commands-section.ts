@@ -21,6 +21,10 @@ export function commandsSection(scope: BriefScope): Fact[] {
     ({ last: { entity } }) => applications.has(applicationOf(monitor, entity.id)) && mayRead(entity),
   );
   const { probes = [], inspections = [], gauges = [] } = Object.groupBy(shown, ({ last }) => last.list);
+  const { advice } = scope.agent.options;
+  // Without this consent a model is told only which probes fail.
+  if (advice && !advice.writesRepairs)
+    return probes.flatMap((results) => describeProbe(scope, results, 'withheld')).map((text) => ({ text }));
   const compared = inspections
     .map((results) => compare(scope, results))
     .sort((a, b) => b.change - a.change)
@@ -55,14 +59,14 @@ function piecesOf(scope: BriefScope, lines: readonly string[], charsMax = output
   return pieces;
 }
 
-function describeProbe(scope: BriefScope, { last, suspicion }: CommandResults): string[] {
+function describeProbe(scope: BriefScope, { last, suspicion }: CommandResults, withheld?: string): string[] {
   if (last.result === 'passed') return [];
   const state = suspicion
     ? 'fails, but is suspect and shows no harm'
     : last.result === 'unknown'
       ? 'could not be started'
       : 'FAILS; it is only sent from there, and the fault may be anywhere';
-  const output = piecesOf(scope, last.lines.slice(-5)).at(-1) ?? 'none';
+  const output = withheld ?? piecesOf(scope, last.lines.slice(-5)).at(-1) ?? 'none';
   const why = scope.quote(last.problem ?? '', 100);
   return [`${titleOf(scope, 'probe', last)} ${state}. ${ago(scope, last.observedAtMs)}: ${why}; output: ${output}`];
 }

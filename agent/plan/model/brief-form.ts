@@ -1,6 +1,6 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import type { BriefQuestion } from '../../../model/plans/brief.ts';
+import type { Brief, BriefQuestion } from '../../../model/plans/brief.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { briefOf } from '../brief/brief.ts';
@@ -14,7 +14,7 @@ import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
 import { actionsChosenIn } from './advice.ts';
 import { isPredicted } from './news.ts';
-import { systemPromptOf } from './options.ts';
+import { type LlmOptions, systemPromptOf } from './options.ts';
 import { briefReplySchema, briefReplyTokensMax, defaultPlanTimeoutMs, readBriefReply, replyFields } from './reply.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
 
@@ -58,22 +58,8 @@ export function briefForm(
     isPredicted: isPredicted(situation.moveScope?.signals ?? []),
     inspects: true,
   };
-  const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
-  const additions = [
-    ...(mayObject ? [{ prompt: 'objection', field: 'risk' } as const] : []),
-    ...(question.menu.some(({ params }) => params) ? [{ prompt: 'parameters', field: 'values' } as const] : []),
-  ];
   const form: DraftForm = {
-    request: {
-      system: (['plan', ...additions.map(({ prompt }) => prompt)] as const)
-        .map((name) => systemPromptOf(options, name))
-        .join(''),
-      user: brief.text,
-      replySchema: briefReplySchema(question, [...replyFields, ...additions.map(({ field }) => field)]),
-      timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
-      maxCompletionTokens: briefReplyTokensMax,
-      question,
-    },
+    request: requestOf(options, brief, question),
     read(answer, context) {
       const reply = readBriefReply(answer.reply, question);
       // A correction would keep the rules waiting past the deadline, so an invalid reply leaves them in charge.
@@ -92,4 +78,21 @@ export function briefForm(
     corrected: () => form,
   };
   return form;
+}
+
+/** The prompt and the reply's schema grow only by what this menu needs. */
+function requestOf(options: LlmOptions, brief: Brief, question: BriefQuestion): DraftForm['request'] {
+  const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
+  const additions = [
+    ...(mayObject ? [{ prompt: 'objection', field: 'risk' } as const] : []),
+    ...(question.menu.some(({ params }) => params) ? [{ prompt: 'parameters', field: 'values' } as const] : []),
+  ];
+  return {
+    system: systemPromptOf(options, 'plan') + additions.map(({ prompt }) => systemPromptOf(options, prompt)).join(''),
+    user: brief.text,
+    replySchema: briefReplySchema(question, [...replyFields, ...additions.map(({ field }) => field)]),
+    timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
+    maxCompletionTokens: briefReplyTokensMax,
+    question,
+  };
 }

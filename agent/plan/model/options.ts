@@ -23,6 +23,8 @@ export interface LlmOptions {
   readonly investigate?: boolean | 'always';
   /** Whether the model plans from a brief of each incident. */
   readonly plans?: boolean | undefined;
+  /** Whether it may be sent what accepted commands print. */
+  readonly writesRepairs?: boolean | undefined;
   /** How long the rules wait for that reply. */
   readonly planTimeoutMs?: number;
   readonly ask?: Readonly<Record<'perQuestion' | 'perInvestigation', { readonly timeMs: number }>>;

@@ -71,9 +71,7 @@ export const mayDelete = ({ deletes, effects }: Repair): boolean =>
 export function whyRepairAsks(policy: Policy, repair: Repair): string | null {
   const why = whyRepairAlwaysAsks(repair);
   if (why) return t`It always asks first, because ${renderStatement(why)}.`;
-  // Such a rule would switch trials on for every other action too.
-  const others = policy.rules.filter(({ id }) => !/^command-.+-alone$/.test(id));
-  return grantsTrials({ rules: others })
+  return grantsTrials(policy)
     ? null
     : t`It asks first, because this policy runs no trials. For that, set \`extends: ${autonomousPreset}\`, and accept the repair again.`;
 }

@@ -63,17 +63,3 @@ export function controlOf(
   );
   return privileges[0] ?? (mount && t`it mounts ${mount.path}`);
 }
-
-/**
- * Whether a script that gets a name as `$1` and so on uses each only as a quoted word, or as the end of `key=`. A name
- * holds no quote or space, but inside a query it could still be a keyword or a column.
- * @param positions the numbers of the script's arguments that are names
- */
-export function usesNamesAsWords(script: string, positions: readonly number[]): boolean {
-  if (positions.length === 0) return true;
-  const use = String.raw`\$\{?[${positions.join('')}@*]`;
-  const word = new RegExp(String.raw`(?<=^|[ (])(?:[\w.-]+=)?"(?:[\w.-]+=)?${use}\}?"(?=$|[ ;|&)])`, 'g');
-  // The `$1` of an awk program in single quotes is not the shell's.
-  const expanded = script.replace(/"(?:[^"\\]|\\.)*"|'[^']*'/g, (quoted) => (quoted.startsWith("'") ? "''" : quoted));
-  return !/\beval\b/.test(expanded) && !new RegExp(use).test(expanded.replace(word, ''));
-}

@@ -5,7 +5,7 @@ import { customEffects, customWordKinds } from '../../../model/actions/custom-ac
 import { t } from '../../../model/messages/language.ts';
 import { sanitizeText } from '../../../views/query/sanitize.ts';
 import type { ReadApplication, ReadWorkload } from './read-workloads.ts';
-import { unknownHostIn, usesNamesAsWords, whyNotShown } from './refusals.ts';
+import { unknownHostIn, whyNotShown } from './refusals.ts';
 
 /*
  * The model's reply has a form of its own. Structured output needs every key to be present and allows few unions, so an
@@ -185,13 +185,5 @@ function whyRefused({ entry }: ListedCommand, knownWords: ReadonlySet<string>): 
   const unshown = texts.map(whyNotShown).find((why) => why !== null);
   if (unshown) return unshown;
   const host = [words.join(' '), ...choices].map((text) => unknownHostIn(text, knownWords)).find(Boolean);
-  if (host) return t`it names the host ${host}, which the application’s settings do not`;
-  const scriptAt = words.findIndex((word, index) => /^-\w*c$/.test(word) && words[index - 1]?.endsWith('sh')) + 1;
-  const positions = exec.flatMap((word, index) => {
-    const values = typeof word === 'string' ? undefined : params[word.param];
-    const isName = values && (('any' in values && values.any === 'name') || ('is' in values && values.is === 'name'));
-    return isName ? index - scriptAt - 1 : [];
-  });
-  if (scriptAt === 0 || usesNamesAsWords(words[scriptAt] ?? '', positions)) return null;
-  return t`its script must use a parameter that is a name only as a whole quoted word, such as "$1"`;
+  return host ? t`it names the host ${host}, which the application’s settings do not` : null;
 }

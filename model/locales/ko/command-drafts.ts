@@ -31,6 +31,4 @@ export const commandDraftTexts: Readonly<Record<string, string>> = {
     '매개변수는 복구에만 있으며, 각각 인수 하나 전체여야 합니다',
   'it names the host {0}, which the application’s settings do not':
     '애플리케이션 설정에 없는 호스트 {0}을(를) 지정합니다',
-  'its script must use a parameter that is a name only as a whole quoted word, such as "$1"':
-    '스크립트는 이름 매개변수를 "$1"처럼 따옴표로 감싼 단어 전체로만 사용해야 합니다',
 };

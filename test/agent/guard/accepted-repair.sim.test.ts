@@ -12,16 +12,21 @@ function choosing(name: string, parameter: string, value: string): Reply {
 }
 
 /** A session takes a lock in the night, and the model gives this reply every time. */
-function playLock(reply: Reply, setup: StackSetup = {}, seconds = 300) {
+function playLock(reply: Reply, setup: StackSetup = {}, seconds = 300, writesRepairs = true) {
   let world!: World;
   const refuses: StackSetup['refuses'] = (spec) => {
     world.carryOut(spec);
     return null;
   };
-  const { requests } = startWithModel([reply], { ...commandsSetup, refuses, ...setup }, {}, (all = {}) => {
-    world = new World(all, 0);
-    return world.watched;
-  });
+  const { requests } = startWithModel(
+    [reply],
+    { ...commandsSetup, refuses, ...setup },
+    { writesRepairs },
+    (all = {}) => {
+      world = new World(all, 0);
+      return world.watched;
+    },
+  );
   watchWithCommands(world);
   const lock = heldLock(world.run(180));
   for (let second = 0; second < seconds; second += 1) {
@@ -43,6 +48,12 @@ test('an accepted repair runs alone with an id that an inspection has just print
     /Note on M\d+: It runs end-session.*pid is an id that the inspection lock-holders/,
   );
   expect(night.requests[0]?.system).toContain('"values"');
+});
+
+test.each([true, false])('with writesRepairs: %s, the model is sent what an inspection printed', (writesRepairs) => {
+  const [request] = playLock({ choices: ['wait'] }, {}, 90, writesRepairs).requests;
+  expect(request?.user).toContain('probe one-job');
+  expect(request?.user.includes('idle in transaction')).toBe(writesRepairs);
 });
 
 test.each([

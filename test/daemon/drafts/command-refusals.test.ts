@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { controlOf, unknownHostIn, usesNamesAsWords, whyNotShown } from '../../../daemon/drafts/commands/refusals.ts';
+import { controlOf, unknownHostIn, whyNotShown } from '../../../daemon/drafts/commands/refusals.ts';
 
 test.each([
   ['echo a\nrm -r /data', false],
@@ -50,18 +50,4 @@ test.each([
   const setup = { settings: [], processes: [], files: [], privileges: [], hostMounts: [{ path, isWritable }] };
   const agent = { stateDir: '/srv/app/homeostat/state', files: ['/srv/app/homeostat/policy.yaml'] };
   expect(controlOf(setup, agent) !== undefined).toBe(controls);
-});
-
-test.each([
-  ['tool resume "$1"', true],
-  ['tool update name="$1" && tool show "name=$1"', true],
-  [`tool show "$1" | awk '{print $1}'`, true],
-  ['tool resume $1', false],
-  ['sql -c "delete from $1"', false],
-  [`sql -c "select '$1'"`, false],
-  ['sql -c "drop table "$1""', false],
-  ['eval "$1"', false],
-  ['sql "select $*"', false],
-])('whether %j uses a name only as a word', (script, isSafe) => {
-  expect(usesNamesAsWords(script, [1])).toBe(isSafe);
 });
