@@ -13,7 +13,7 @@ export const initCommands: readonly CliCommandEntry[] = [
         '--discover',
         phrase('find the services and queues on this machine or at the addresses given, and suggest SLOs'),
       ],
-      ['--learn', phrase('draft a profile for each program that has none, with the model of --llm if given')],
+      ['--learn', phrase('draft commands and the missing profiles, with the model of --llm if given')],
       ['--looks', phrase('allow the fixed, read-only commands inside containers')],
       ['--probe', phrase('probe / at the published HTTP ports')],
       ['--no-probe', phrase('write the probes only as comments')],

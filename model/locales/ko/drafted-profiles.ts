@@ -1,7 +1,7 @@
 /** `profile new` and `init --learn`. */
 export const draftedProfileTexts = {
-  'draft a profile for each program that has none, with the model of --llm if given':
-    '프로필이 없는 프로그램마다 초안을 작성합니다. --llm이 있으면 그 모델을 씁니다',
+  'draft commands and the missing profiles, with the model of --llm if given':
+    '명령과 빠진 프로필의 초안을 작성합니다. --llm이 있으면 그 모델을 씁니다',
   'Asking the model about {0}.': '{0}에 대해 모델에 묻는 중입니다.',
   'No program lacks a profile.': '프로필이 없는 프로그램이 없습니다.',
   "Draft a profile from a workload's live metrics and log": '워크로드의 현재 메트릭과 로그로 프로필 초안을 작성합니다',
