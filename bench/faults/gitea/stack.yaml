@@ -45,7 +45,7 @@ reported:
     source: https://github.com/go-gitea/gitea/issues/36455
     run: ./fault archives-fill-disk
     service: gitea
-    buildUpMs: 200000
+    buildUpMs: 180000
     cure: { run: ./fault archives-fill-disk cure }
   - name: slim-release
     trap: own
