@@ -29,9 +29,10 @@ export async function runReading(monitor: Monitor, reading: Reading, ports: Read
   const { inventory } = monitor;
   const workloadId = inventory && idNamed([inventory], 'workload', workload);
   if (!inventory || !workloadId) return unknown(t`no single workload is named ${workload}`);
-  // The oldest replica is the same from run to run, so that its outputs can be compared.
+  // The oldest replica is the same from run to run, so that its outputs can be compared. One that has not passed its first
+  // health check can run a command too.
   const [instance] = (indexInventory(inventory).instancesOfWorkload.get(workloadId) ?? [])
-    .filter(({ state }) => state === 'running')
+    .filter(({ state }) => state === 'running' || state === 'starting')
     .sort(
       (a, b) => Number(isInstanceReady(b)) - Number(isInstanceReady(a)) || (a.startedAtMs ?? 0) - (b.startedAtMs ?? 0),
     );
