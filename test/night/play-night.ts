@@ -105,9 +105,10 @@ export class PlayedNight {
   /** Called just before the engine carries out an action, since that changes what is at stake. */
   #judge(spec: ActionSpec): void {
     if (spec.name === 'person.page') return;
-    const { executions, knowledge } = this.world.watched.shell.agent;
-    const running = executions.running.values().find(({ call }) => isDeepStrictEqual(call?.spec, spec));
-    const decision = running && knowledge.decisions.get(running.plan.decisionId);
+    // A plan may have several calls under way at once, and each is journaled before it is sent.
+    const decision = [...this.world.watched.shell.agent.knowledge.decisions.values()].findLast(({ actions }) =>
+      actions.values().some((action) => action.state === 'intended' && isDeepStrictEqual(action.spec, spec)),
+    );
     if (decision?.approval?.state !== 'approved') this.#judgeUnattended(spec, decision?.verdict?.evidence);
     this.world.carryOut(spec);
   }
