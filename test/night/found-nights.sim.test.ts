@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { runNightRound } from './night-round.ts';
 
-/* Nights that are too rare for the sample in CI. Each needs one condition of the guard, in a pair of faults. */
+/* Nights that are too rare for the sample in CI. Each needs one rule of the guard or the menu. */
 
 test.each([
   ['an agent that was restarted during one fault does not undo a change made since', 1246],
@@ -9,6 +9,7 @@ test.each([
   ['neither an undo nor its return replaces workers in a long task', 1704],
   ['a scale-down that the engine only announces is left in place', 2028],
   ['a deploy right after the agent has added replicas is somebody else’s', 2053],
+  ['the menu says that a plan runs unattended also while the rules offer it as a guess', 2528],
 ])('%s', (_, seed) => {
   expect(runNightRound(seed).failures).toEqual([]);
 });

@@ -117,8 +117,10 @@ function rulingOn(
   const isThisChoice = ({ draft }: Candidate) => isSameChoice(choiceOf(draft, situation.topology), choice);
   const auto = { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) } as const;
   if (unattended.some(isThisChoice)) return { ...auto, draft: null };
+  // The rules may be offering the same plan as a guess, which asks. The entry must say what happens once the model chooses it.
+  const asChosen = { ...situation, last: null };
   const candidates = [
-    ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, situation)),
+    ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, asChosen)),
     ...ofRules.filter(isThisChoice),
   ];
   const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
