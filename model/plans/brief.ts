@@ -39,8 +39,8 @@ export interface MenuEntry extends MenuChoice {
   readonly id: string;
   /** What it does, in a few words, such as "scale worker from 2 to 4 replicas". */
   readonly does: Statement;
-  /** What an owner's action is for, what it runs, and its parameters. */
-  readonly note?: Statement | undefined;
+  /** What an owner's action is for, what it may delete, and its parameters. */
+  readonly notes?: readonly Statement[];
   readonly params?: CustomActionDefinition['params'] | undefined;
   /** What would happen if it were chosen: it runs unattended, needs an approval, or is refused. */
   readonly verdict: VerdictEffect;

@@ -4,7 +4,7 @@ import { fitting } from './figures.ts';
 import { oneLine } from './quote.ts';
 import type { BriefScope } from './scope.ts';
 
-const charsMax = { entries: 4_500, reasons: 1_100, notes: 4_000, note: 420 };
+const charsMax = { entries: 4_500, reasons: 1_100, notes: 4_000, note: 400 };
 const verdicts = { auto: 'runs unattended', ask: 'asks', deny: 'refused' } as const;
 
 /** What each kind of action changes and what it leaves, on any program. A reader cannot tell that from its name. */
@@ -15,6 +15,10 @@ const effects: readonly (readonly [actions: readonly MenuEntry['action'][], text
     'A restart gives a replica new processes and connections, and a container a new network stack. Its memory and its work in progress are lost. Settings and volumes stay.',
   ],
   [['scale'], 'Scaling adds replicas, and interrupts none of the running ones.'],
+  [
+    ['custom'],
+    'The owner has accepted each of their actions for the state that its note describes. One that runs unattended costs little if it is wrong, so it is worth its one try also where the brief cannot show whether the first cause has passed.',
+  ],
   [['memory', 'cpu'], 'A higher limit may restart the replicas.'],
 ];
 
@@ -41,8 +45,8 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
     const number = reasons.indexOf(reason) + 1;
     return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
   });
-  const notes = shown.flatMap(({ entry: { id, note } }) =>
-    note ? `Note on ${id}: ${scope.quote(note, charsMax.note)}` : [],
+  const notes = shown.flatMap(({ entry: { id, notes = [] } }) =>
+    notes.length > 0 ? `Note on ${id}: ${notes.map((note) => scope.quote(note, charsMax.note)).join('; ')}` : [],
   );
   const leftOut = readable.length - shown.length;
   return {

@@ -1,4 +1,4 @@
-import { type CustomParameter, customCommandText } from '../../../model/actions/custom-action.ts';
+import type { CustomParameter } from '../../../model/actions/custom-action.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { MenuChoice, MenuEntry } from '../../../model/plans/brief.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
@@ -65,19 +65,16 @@ export function describeChoice(
 export function detailsOfChoice(
   { action, value }: MenuChoice,
   { agent }: Situation,
-): Pick<MenuEntry, 'note' | 'params'> {
+): Pick<MenuEntry, 'notes' | 'params'> {
   const own = action === 'custom' ? agent.guard.policy.customActions?.find(({ name }) => name === value) : undefined;
   if (own === undefined) return {};
   const { repair, params } = own;
-  const all = [
+  const notes = [
     ...(repair ? [verbatimStatement(repair.purpose)] : []),
     ...(repair?.deletes ? [templated(phrase('it may delete: {0}'), repair.deletes)] : []),
     ...Object.entries(params).map(([name, parameter]) => describeParameter(name, parameter)),
-    ...(repair ? [templated(phrase('runs: {0}'), customCommandText(own, {}))] : []),
   ];
-  return all.length === 0
-    ? {}
-    : { note: statement('each', { all }), ...(Object.keys(params).length > 0 && { params }) };
+  return { notes, ...(Object.keys(params).length > 0 && { params }) };
 }
 
 function describeParameter(name: string, parameter: CustomParameter): Statement {
