@@ -105,10 +105,14 @@ export class PlayedNight {
   /** Called just before the engine carries out an action, since that changes what is at stake. */
   #judge(spec: ActionSpec): void {
     if (spec.name === 'person.page') return;
-    // A plan may have several calls under way at once, and each is journaled before it is sent.
-    const decision = [...this.world.watched.shell.agent.knowledge.decisions.values()].findLast(({ actions }) =>
-      actions.values().some((action) => action.state === 'intended' && isDeepStrictEqual(action.spec, spec)),
-    );
+    const { executions, knowledge } = this.world.watched.shell.agent;
+    // A plan may send several of its steps at once, and then only the last is its `call`.
+    const running = executions.running
+      .values()
+      .find(({ call, plan }) =>
+        [call?.spec, ...plan.steps.map(({ action }) => action)].some((own) => isDeepStrictEqual(own, spec)),
+      );
+    const decision = running && knowledge.decisions.get(running.plan.decisionId);
     if (decision?.approval?.state !== 'approved') this.#judgeUnattended(spec, decision?.verdict?.evidence);
     this.world.carryOut(spec);
   }

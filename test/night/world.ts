@@ -55,7 +55,9 @@ export class World extends Night {
   survivorsOf(workloadId: string): () => string[] {
     const sinceMs = this.nowMs;
     return () =>
-      this.replicasOf(workloadId).flatMap(({ id, startedAtMs }) => ((startedAtMs ?? 0) <= sinceMs ? id : []));
+      this.replicasOf(workloadId).flatMap(({ id, state, startedAtMs }) =>
+        state !== 'stopped' && (startedAtMs ?? 0) <= sinceMs ? id : [],
+      );
   }
 
   /** Makes at least this share of a workload's work fail in the next second. */
