@@ -151,8 +151,9 @@ const signatures: readonly ErrorSignature[] = [
   },
   {
     id: 'upstream',
+    // A place in the source, such as `http.go:503`, is no status.
     pattern:
-      /(status|HTTP\S*|code|returned)( error)?\W{1,3}5\d\d\b|\b5\d\d Server Error|\bSERVER_ERROR [a-z]|bad gateway|service unavailable|no healthy upstream|internal server error/i,
+      /(status|HTTP\S*|code|returned)( error)?\W{1,3}(?<!\.[a-z]{1,5}:)5\d\d\b|\b5\d\d Server Error|\bSERVER_ERROR [a-z]|bad gateway|service unavailable|no healthy upstream|internal server error/i,
     hint: phrase('A dependency answers with server errors: check its log'),
     fields: [],
     isNetwork: true,
