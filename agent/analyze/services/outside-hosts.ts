@@ -3,14 +3,18 @@ import { profiledIn } from '../../monitor/match-members.ts';
 import type { ServiceScope } from './readings.ts';
 import { namespaceOf } from './service-graph.ts';
 
-/** The hosts in a workload's settings that are no workload of the cluster: outside services, or mistyped names. */
-export function outsideHostsOf(scope: ServiceScope, workloadId: string): string[] {
-  const { inventory } = scope.topology;
+/** The hosts that the settings of a workload's newest replica name. */
+export function calledHostsOf(scope: ServiceScope, workloadId: string): string[] {
   const replicas = scope.topology.instancesOfWorkload.get(workloadId) ?? [];
   const newest = replicas.toSorted((a, b) => (b.startedAtMs ?? 0) - (a.startedAtMs ?? 0))[0];
-  const hosts = [...scope.monitor.parts.values()].flatMap(
+  return [...scope.monitor.parts.values()].flatMap(
     ({ part }) => profiledIn(part).find(({ instance }) => instance.id === newest?.id)?.profile.calledHosts ?? [],
   );
+}
+
+/** Those that are no workload of the cluster: outside services, or mistyped names. */
+export function outsideHostsOf(scope: ServiceScope, workloadId: string): string[] {
+  const { inventory } = scope.topology;
   const isWatched = (host: string) => {
     // `db-0.db.shop.svc` is a pod behind the service `db.shop`, and `db-0.db` is one behind `db`.
     const names = [host, host.slice(host.indexOf('.') + 1)].flatMap((name) => [
@@ -21,5 +25,5 @@ export function outsideHostsOf(scope: ServiceScope, workloadId: string): string[
       (['workload', 'instance'] as const).some((kind) => idsNamed([inventory], kind, name).length > 0),
     );
   };
-  return hosts.filter((host) => !isWatched(host.replace(/:\d+$/, '')));
+  return calledHostsOf(scope, workloadId).filter((host) => !isWatched(host.replace(/:\d+$/, '')));
 }

@@ -132,6 +132,13 @@ export function readSinceStallEnded(scope: ServiceScope, { sli, reason, usual }:
   return [idle, next].map(({ toMs }) => readSli(scope, sli, { sinceMs: toMs, usual })).find(isWorkSucceeding) ?? null;
 }
 
+/** Whether work has failed between a time and `scope.nowMs`, also if that is too short to change the SLI's state. */
+export function hasFailedSince(scope: ServiceScope, sli: Sli, sinceMs: number): boolean {
+  const { all, usual } = evidenceOf(scope, sli, {});
+  const counts = sumWork(all.filter(({ toMs }) => toMs > sinceMs));
+  return counts.bad >= failuresMin.ofSome && fails(counts, usual);
+}
+
 /** The work of an SLI up to `scope.nowMs`, oldest first, whether it is counted or derived from rates. */
 export const workStepsOf = (scope: ServiceScope, sli: Sli): WorkPeriod[] =>
   sli.source === 'rate' ? rateStepsOf(scope, sli) : scope.monitor.work.steps(sli.id, scope.nowMs);

@@ -1,5 +1,5 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
-import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
+import type { Instance } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { ActivityReading } from '../../../model/observation.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -7,27 +7,25 @@ import { sum } from '../../../model/statistics.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { median } from '../../analyze/detectors/statistics.ts';
 import { sameOnsetMs } from '../../analyze/incidents/timing.ts';
-import { type Level, levelsOf, recentLevels, recentMs, seriesFor, valuesOf } from '../../analyze/services/readings.ts';
+import { type Level, recentLevels, recentMs, seriesFor, valuesOf } from '../../analyze/services/readings.ts';
 import { withAllCallers } from '../../analyze/services/service-graph.ts';
 import { unansweredSinceMs } from '../../analyze/services/unanswered.ts';
 import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { normalPauseMsMax, readSli } from '../../analyze/slis/read-sli.ts';
 import { usualWorkOf } from '../../analyze/slis/usual-work.ts';
 import { coresOfProbesIn } from '../../monitor/command-results.ts';
-import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
-import { consumersOf, queuesReadBy } from '../../monitor/topology.ts';
 import {
   describeSliReading,
   type EvidenceCase,
   met,
   ofEachInstance,
   queueWaitingFor,
-  replicasIn,
   trustedSlisThrough,
   unmet,
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
+import { goodPeriodsOf } from './finished-work.ts';
 import { isFoundStopped, reportsNoProgress, undiminishedTrafficOf } from './long-task.ts';
 
 /** A failed health check has already taken several tries, so a shorter time without progress will do. */
@@ -41,31 +39,6 @@ const idleBytesPerS = 32 * 1_024;
 const stillCores = 0.001;
 
 const refOf = ({ id }: Instance): EntityRef => ({ kind: 'instance', id });
-
-/** The periods since its start in which an instance got work done, for each measure that can tell it from its peers. */
-function goodPeriodsOf(instance: Instance, given: EvidenceCase): WorkPeriod[][] {
-  const { id, workloadId, startedAtMs } = instance;
-  const span = { fromMs: startedAtMs ?? 0, toMs: given.nowMs };
-  const peersMayWork = replicasIn(given, workloadId).some((peer) => peer.id !== id && isInstanceReady(peer));
-  const isOwn = ({ instanceId }: WorkPeriod) =>
-    instanceId ? instanceId === id : instance.ready !== false || !peersMayWork;
-  const counted = trustedSlisOf(given, workloadId).map((sli) => given.monitor.work.periods(sli.id, span).filter(isOwn));
-  const own = seriesFor(given, refOf(instance), 'work.completed');
-  // An acknowledgement is not good work, but it is progress.
-  const acknowledged = queuesReadBy(given.topology, workloadId)
-    .filter((queue) => consumersOf(given.topology, queue.id).length === 1)
-    .flatMap((queue) => seriesFor(given, { kind: 'queue', id: queue.id }, 'queue.dequeued'));
-  const isCounted = own.length > 0 || counted.some(({ length }) => length > 0);
-  const completed = (isCounted || instance.ready === false ? own : acknowledged).map((series) =>
-    levelsOf(given, series, span.fromMs, span.toMs).map(({ atMs, value }): WorkPeriod => {
-      const lengthMs = given.monitor.series.cadenceMs[series] ?? 0;
-      return { fromMs: atMs - lengthMs, toMs: atMs, good: (value * lengthMs) / secondMs, bad: 0 };
-    }),
-  );
-  return [...counted, ...completed]
-    .map((periods) => periods.filter(({ good }) => good > 0))
-    .filter(({ length }) => length > 0);
-}
 
 export const hasServed = ofEachInstance((instance, given) => {
   const { id, ready, startedAtMs } = instance;

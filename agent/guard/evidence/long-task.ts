@@ -23,6 +23,7 @@ import {
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
+import { goodPeriodsOf } from './finished-work.ts';
 
 /* The signs of a long task that uses no CPU: the lines in which it reports, and the traffic of a transfer. */
 
@@ -71,9 +72,11 @@ export function reportsNoProgress(instance: Instance, given: EvidenceCase): Cond
   const knownUntilMs = logKnownUntilMs(instance, given);
   if (knownUntilMs === null) return unobserved(phrase('the log of {0} has not been read lately'), id);
   const takesJobs = queuesReadBy(topology, workloadId).length > 0 || !answersRequests(given, workloadId);
+  // A health check fails only some time into a task, so a worker's task is dated by the last one that it finished.
+  const isOfOpenTask = takesJobs && goodPeriodsOf(instance, given).every((periods) => atMs > periods.at(-1)!.toMs);
   const sinceMs = Math.max(
     monitor.beganAtMs ?? nowMs,
-    kind === 'partial' || atMs > onsetMs ? atMs : -Infinity,
+    kind === 'partial' || atMs > onsetMs || isOfOpenTask ? atMs : -Infinity,
     takesJobs && ready !== false ? onsetMs : -Infinity,
   );
   if (knownUntilMs - sinceMs >= reportsWithinMs) return silent;

@@ -16,7 +16,7 @@ import { calleesOf, callersOf } from '../../analyze/services/service-graph.ts';
 import { rolloutSeenWithinMs, rolloutsOf } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
-import { isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
+import { hasFailedSince, isWorkSucceeding, readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { gracefulExitCodes, wasKilledFromOutside } from '../../knowledge/exits.ts';
 import type { WorkQuery } from '../../monitor/slis/work-history.ts';
 import { consumersOf, producersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
@@ -178,7 +178,13 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
   const readBefore = (sli: Sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli);
   const before = change.workloadIds.flatMap((id) => trustedSlisThrough(given, id)).map(readBefore);
   const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
-  if (wasBad || given.journal.symptoms().some(isHarmAlready))
+  // A process that is being stopped counts no failures of its own, so those of the last seconds are older than the change.
+  const wasFailing =
+    change.recorded !== undefined &&
+    change.workloadIds
+      .flatMap((id) => trustedSlisOf(given, id))
+      .some((sli) => sli.source !== 'probe' && hasFailedSince({ ...given, nowMs: atMs }, sli, atMs - stopTakesMs));
+  if (wasBad || wasFailing || given.journal.symptoms().some(isHarmAlready))
     return dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId));
   // Harm anywhere in the application may have been the reason for the change.
   const beside = slisBeside(given, change.workloadIds).filter(({ isTrusted }) => isTrusted);

@@ -1,8 +1,10 @@
 import type { Instance } from '../../../model/inventory.ts';
+import { parseAccessLine } from '../../../model/logs/access-line.ts';
+import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
+import { calledHostsOf, outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
@@ -98,20 +100,31 @@ export const runsNoLongTask = ofEachInstance((instance, given) => {
 
 const namesFailure = /error|fail|refused|reset|time(d )?out|unreachable|unavailable|\b(429|5\d\d)\b/i;
 
-/** An outside service is known only by its name in settings and logs. A name that the undone change wrote may be the fault. */
+const hostNameOf = (address: string): string => address.replace(/:\d+$/, '');
+
+/**
+ * An outside service is known only by its name in settings and logs. A failed call that names no host of the settings may
+ * have gone to any of them. A name that the undone change wrote may be the fault.
+ */
 export const outsideServicesAreWell: ConditionTest = (given) => {
   const { monitor, topology, nowMs, targets, workloadIds } = given;
   const written = targets.every(isUndoEffect) ? undoneChangesOf(given).flatMap(({ fields }) => fields) : [];
   for (const id of withAllCallees(topology, workloadIds)) {
+    const outside = outsideHostsOf(given, id)
+      .map(hostNameOf)
+      .filter((name) => !written.some(({ after }) => after?.includes(name)));
+    if (outside.length === 0) continue;
     const log = monitor.logHistory.workloads.get(`workload/${id}`);
-    const failures = [...(log?.recurring.values() ?? []), ...(log?.rare.values() ?? [])].filter(
-      ({ counts, sample }) => nowMs - counts.lastAtMs < minuteMs && namesFailure.test(sample),
+    const lines = [...(log?.recurring.values() ?? []), ...(log?.rare.values() ?? [])].flatMap(({ counts, sample }) =>
+      nowMs - counts.lastAtMs < minuteMs ? sample : [],
     );
-    const host = outsideHostsOf(given, id)
-      .map((address) => address.replace(/:\d+$/, ''))
-      .filter((name) => !written.some(({ after }) => after?.includes(name)))
-      .find((name) => failures.some(({ sample }) => sample.includes(name)));
-    if (host !== undefined) return unmet(phrase('{0} logs failures of an outside service that its settings name'), id);
+    if (lines.some((line) => namesFailure.test(line) && outside.some((name) => line.includes(name))))
+      return unmet(phrase('{0} logs failures of an outside service that its settings name'), id);
+    const called = calledHostsOf(given, id).map(hostNameOf);
+    const isUnnamedCall = (line: string) =>
+      errorSignatureOf(line)?.isNetwork && !parseAccessLine(line) && !called.some((name) => line.includes(name));
+    if (lines.some(isUnnamedCall))
+      return unobserved(phrase('{0} logs failed calls, which may be to an outside service that its settings name'), id);
   }
   const watched = hasWatchedLongEnough(given);
   return watched.holds ? met(phrase('no failure of an outside service is logged')) : watched;

@@ -152,6 +152,8 @@ export const autonomyTexts = {
   'a long task may be in progress: {0}': '긴 작업이 진행 중일 수 있습니다: {0}',
   '{0} logs failures of an outside service that its settings name':
     '{0}이(가) 설정에 있는 외부 서비스의 실패를 로그에 남기고 있습니다',
+  '{0} logs failed calls, which may be to an outside service that its settings name':
+    '{0}의 로그에 실패한 호출이 있으며, 설정에 적힌 외부 서비스로 보낸 호출일 수 있습니다',
   'no failure of an outside service is logged': '외부 서비스의 실패는 로그에 없습니다',
   'work is harmed now; {0}': '지금 작업에 피해가 있습니다; {0}',
   'no trusted SLI of {0} shows harm now': '{0}의 신뢰할 수 있는 SLI 중 지금 피해를 보이는 것이 없습니다',
