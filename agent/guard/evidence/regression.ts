@@ -168,6 +168,18 @@ export const isNotStillPreparing = ofEachChange(({ targetId, workloadIds, atMs }
     : dangerous(unmet(phrase('the new version has not begun to serve, but is busy: {0}'), busy));
 });
 
+/** Callers see the stop of a deploy, but what the workload itself counted as failed in those seconds is older harm. */
+function failedJustBefore({ targetId, workloadIds }: UndoneChange, seenAtMs: number, given: EvidenceCase): boolean {
+  // The engine's history may date a rollout earlier than its event.
+  const recorded = (given.topology.inventory.recordedChanges ?? []).flatMap(({ entity, atMs }) =>
+    entity.id === targetId && atMs >= seenAtMs - rolloutSeenWithinMs ? atMs : [],
+  );
+  const nowMs = Math.min(seenAtMs, ...recorded);
+  return workloadIds
+    .flatMap((id) => trustedSlisOf(given, id))
+    .some((sli) => sli.source !== 'probe' && hasFailedSince({ ...given, nowMs }, sli, nowMs - stopTakesMs));
+}
+
 /** A change that came after the harm began did not cause it, and may be an operator's repair. */
 export const cameBeforeHarm = ofEachChange((change, given) => {
   const atMs = Math.min(...partsOfDeploy(change, given).map((part) => part.atMs));
@@ -178,13 +190,7 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
   const readBefore = (sli: Sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli);
   const before = change.workloadIds.flatMap((id) => trustedSlisThrough(given, id)).map(readBefore);
   const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
-  // A process that is being stopped counts no failures of its own, so those of the last seconds are older than the change.
-  const wasFailing =
-    change.recorded !== undefined &&
-    change.workloadIds
-      .flatMap((id) => trustedSlisOf(given, id))
-      .some((sli) => sli.source !== 'probe' && hasFailedSince({ ...given, nowMs: atMs }, sli, atMs - stopTakesMs));
-  if (wasBad || wasFailing || given.journal.symptoms().some(isHarmAlready))
+  if (wasBad || failedJustBefore(change, atMs, given) || given.journal.symptoms().some(isHarmAlready))
     return dangerous(unmet(phrase('{0} was changed after the harm began, perhaps to repair it'), change.targetId));
   // Harm anywhere in the application may have been the reason for the change.
   const beside = slisBeside(given, change.workloadIds).filter(({ isTrusted }) => isTrusted);

@@ -38,23 +38,26 @@ describe('a worker that stops finishing jobs, and fails its health check 30 s la
   test('is restarted if it is silent', () => expect(actionsOf(stalled(undefined))).toContain('instance.restart'));
 });
 
-describe('a new setting, after which all requests fail', () => {
+describe.each([
+  ['setting', 'change.revert', (world: World) => world.configure('api', 'env.REDIS_URL')],
+  ['release', 'workload.rollback', (world: World) => world.release('api')],
+])('a new %s, after which all requests fail', (_, undo, change) => {
   function changed(failsBeforeS: number): World {
     // The API's counters are scraped 9 s after this.
     const world = night().run(6);
     world.fail('api', failsBeforeS > 0 ? 1 : 0);
-    world.run(failsBeforeS).configure('api', 'env.REDIS_URL');
+    change(world.run(failsBeforeS));
     world.fail('api');
     return world.run(120);
   }
 
   test('stays if failures were counted seconds before it', () => {
     const world = changed(12);
-    expect(actionsOf(world)).not.toContain('change.revert');
+    expect(actionsOf(world)).not.toContain(undo);
     expect(unmetConditions(world)).toContain('before-harm');
   });
 
-  test('is undone if they had not', () => expect(actionsOf(changed(0))).toContain('change.revert'));
+  test('is undone if they had not', () => expect(actionsOf(changed(0))).toContain(undo));
 });
 
 describe('a server that fails its health check, and whose settings name an outside service', () => {
