@@ -12,8 +12,15 @@ export interface ListedCommand {
 export const listCommands = (commands: Commands): ListedCommand[] =>
   commandKinds.flatMap((kind) => commands[kind].map((entry) => ({ kind, entry })));
 
+/** An entry without the owner's decision on it. */
+export const undecided = ({ kind, entry: { accepted: _, declined: __, ...entry } }: ListedCommand): ListedCommand => ({
+  kind,
+  entry,
+});
+
 /** It does not depend on how the file is laid out, so it also holds in a chart's values. */
-export function commandHash({ kind, entry: { accepted: _, declined: __, ...written } }: ListedCommand): string {
+export function commandHash(listed: ListedCommand): string {
+  const { kind, entry: written } = undecided(listed);
   return createHash('sha256').update(canonicalJson({ kind, written })).digest('hex');
 }
 

@@ -3,6 +3,8 @@ import { profiledIn } from '../../monitor/match-members.ts';
 import type { ServiceScope } from './readings.ts';
 import { namespaceOf } from './service-graph.ts';
 
+export const hostNameOf = (address: string): string => address.replace(/:\d+$/, '');
+
 /** The hosts that the settings of a workload's newest replica name. */
 export function calledHostsOf(scope: ServiceScope, workloadId: string): string[] {
   const replicas = scope.topology.instancesOfWorkload.get(workloadId) ?? [];
@@ -25,5 +27,5 @@ export function outsideHostsOf(scope: ServiceScope, workloadId: string): string[
       (['workload', 'instance'] as const).some((kind) => idsNamed([inventory], kind, name).length > 0),
     );
   };
-  return calledHostsOf(scope, workloadId).filter((host) => !isWatched(host.replace(/:\d+$/, '')));
+  return calledHostsOf(scope, workloadId).filter((host) => !isWatched(hostNameOf(host)));
 }

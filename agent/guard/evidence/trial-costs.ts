@@ -4,7 +4,7 @@ import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { calledHostsOf, outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
+import { calledHostsOf, hostNameOf, outsideHostsOf } from '../../analyze/services/outside-hosts.ts';
 import { calleesOf, callersOf, withAllCallees } from '../../analyze/services/service-graph.ts';
 import { isMostWorkLost, slisBeside, trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
@@ -99,8 +99,6 @@ export const runsNoLongTask = ofEachInstance((instance, given) => {
 });
 
 const namesFailure = /error|fail|refused|reset|time(d )?out|unreachable|unavailable|\b(429|5\d\d)\b/i;
-
-const hostNameOf = (address: string): string => address.replace(/:\d+$/, '');
 
 /**
  * An outside service is known only by its name in settings and logs. A failed call that names no host of the settings may

@@ -1,14 +1,11 @@
 import { t } from '../../../model/messages/language.ts';
 import { declineCommand } from './decide-command.ts';
-import { correctEntry } from './drafting.ts';
+import { correctEntry, correctionsMax } from './drafting.ts';
 import { acceptEntry, type Entry } from './items.ts';
 import { mayDelete, type Repair } from './repair-rules.ts';
 import type { Outcome, ReviewSession } from './session.ts';
 
 /* Accepts entries without asking. */
-
-/** How often `--accept-all` lets the model correct one entry. */
-const correctionsMax = 2;
 
 /** Why `--unattended` does not apply to a repair; null if it does. */
 function whyFlagIsIgnored(repair: Repair): string | null {

@@ -1,6 +1,12 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { commandHash, commandState, type ListedCommand, listCommands } from '../../../config/commands/acceptance.ts';
+import {
+  commandHash,
+  commandState,
+  type ListedCommand,
+  listCommands,
+  undecided,
+} from '../../../config/commands/acceptance.ts';
 import { parseCommands } from '../../../config/commands/read-commands.ts';
 import { type CommandEntry, type Commands, noCommands } from '../../../config/commands/schema.ts';
 import { appendInYaml, deleteInYaml, setInYaml, yamlValueOf } from '../../../config/edit-yaml.ts';
@@ -58,7 +64,7 @@ export function addDrafts(configFile: string, drafts: Commands): ListedCommand[]
   const text = existsSync(file) ? readUserFile(file) : `# ${head}\n`;
   const present = validated(text, file);
   const added = listCommands(drafts)
-    .map(({ kind, entry: { accepted: _, declined: __, ...entry } }) => ({ kind, entry }))
+    .map(undecided)
     .filter((draft) => {
       const earlier = findCommand(present, draft.entry.name);
       if (earlier === undefined) return true;

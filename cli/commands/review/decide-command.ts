@@ -1,4 +1,4 @@
-import { commandHash, commandState, type ListedCommand } from '../../../config/commands/acceptance.ts';
+import { commandHash, commandState, type ListedCommand, undecided } from '../../../config/commands/acceptance.ts';
 import { hasStopFile } from '../../../config/state-files.ts';
 import { tryCommand } from '../../../daemon/commands/try-command.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -22,11 +22,6 @@ import type { Outcome, ReviewSession } from './session.ts';
 
 /** `hasFailed` tells a trial that failed, which a correction may mend, from a refusal. */
 export type CommandOutcome = Outcome & { readonly hasFailed?: true };
-
-export const undecided = ({ kind, entry: { accepted: _, declined: __, ...entry } }: ListedCommand): ListedCommand => ({
-  kind,
-  entry,
-});
 
 const waits = ({ entry: { name } }: ListedCommand, problem: string): Outcome => ({ name, result: 'waiting', problem });
 export const changedMeanwhile = (): string => t`its text has changed since it was shown`;

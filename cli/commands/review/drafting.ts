@@ -1,12 +1,14 @@
-import type { ListedCommand } from '../../../config/commands/acceptance.ts';
+import { type ListedCommand, undecided } from '../../../config/commands/acceptance.ts';
 import { correctCommand, draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
 import { t } from '../../../model/messages/language.ts';
 import { type CliIo, textLayoutOf } from '../../io.ts';
 import { addDrafts, replaceEntry } from './commands-file.ts';
-import { undecided } from './decide-command.ts';
 import { wrapped } from './entry-text.ts';
 import { serviceNamed } from './roles.ts';
 import type { Outcome, ReviewSession } from './session.ts';
+
+/** How often the model corrects one entry in a review. */
+export const correctionsMax = 2;
 
 const sayTo = (io: CliIo, text: string): void => io.log(wrapped('', text, textLayoutOf(io).width).join('\n'));
 

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import type { ListedCommand } from '../../../config/commands/acceptance.ts';
+import { type ListedCommand, undecided } from '../../../config/commands/acceptance.ts';
 import { commandsSchema } from '../../../config/commands/schema.ts';
 import { parseDocumentWithSchema } from '../../../config/document.ts';
 import { probePathSchema } from '../../../config/sli.ts';
@@ -8,7 +8,6 @@ import { CliError, exitCodes, usageError } from '../../io.ts';
 import { printProblems } from '../../problems.ts';
 import { replaceEntry, writtenEntry } from './commands-file.ts';
 import { credentialFromAnswer, missingCredentials } from './credentials.ts';
-import { undecided } from './decide-command.ts';
 import type { CommandItem, Entry } from './items.ts';
 import { type PathItem, replacePath } from './paths.ts';
 import { replaceProfile } from './profiles.ts';

@@ -4,7 +4,7 @@ import { CliError } from '../../io.ts';
 import { printProblems } from '../../problems.ts';
 import { missingCredentials } from './credentials.ts';
 import type { CommandOutcome } from './decide-command.ts';
-import { correctEntry, draftEntries } from './drafting.ts';
+import { correctEntry, correctionsMax, draftEntries } from './drafting.ts';
 import { askForCredentials, editEntry } from './edit-entry.ts';
 import { cardLines, deletionClaim, outcomeLines } from './entry-text.ts';
 import {
@@ -21,9 +21,6 @@ import { loadPolicy, mayDelete, onceAloneNote, type Repair, whyRepairAsks } from
 import { type RoleItem, setRole } from './roles.ts';
 import type { Outcome, ReviewSession } from './session.ts';
 import { ReviewEnded, Terminal } from './terminal.ts';
-
-/** How often the model corrects one entry before the owner has to decide. */
-const correctionsMax = 2;
 
 /** The review in a terminal. Each answer is written before the next question. */
 export class InteractiveReview {
