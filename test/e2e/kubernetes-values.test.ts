@@ -10,6 +10,7 @@ import { lookPermissions } from '../../model/investigation/look.ts';
 import { application, clusterWith, prometheus } from '../cli/init-cluster.ts';
 import { canRun } from '../servers/availability.ts';
 import { adminShell, exampleDir, repositoryRoot } from './kubernetes/cluster.ts';
+import { testReviewedValues } from './kubernetes/reviewed-values.ts';
 
 const template = 'helm template homeostat charts/homeostat -n homeostat';
 
@@ -93,6 +94,8 @@ describe.runIf(canRun('kubernetes'))('the chart, rendered by Helm without a clus
     const mounted = readProfiles((config.profiles ?? []).map((path) => join(folder, path)));
     expect(mounted).toMatchObject({ profiles: [{ name: 'a' }, { name: 'b' }] });
   });
+
+  testReviewedValues();
 
   test('a cluster without an application gets no write permissions', async () => {
     const { grantedIn } = await renderInit(await clusterWith(), '--policy autonomous --llm anthropic');

@@ -19,7 +19,6 @@ import {
   repositoryRoot,
   TestNamespace,
 } from './cluster.ts';
-import { testReviewedValues } from './reviewed-values.ts';
 
 /** The permissions of reverts, patches and isolation are opt-in. */
 const grantedByMode = kubernetesActions.filter(
@@ -187,8 +186,6 @@ export function permissionTests(): void {
       ],
     });
   });
-
-  testReviewedValues(adminShell);
 
   test('the pod has the ids that are given, or none where the platform assigns them', async () => {
     const idsWith = async (value: string) =>

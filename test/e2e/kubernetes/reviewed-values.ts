@@ -9,6 +9,7 @@ import { commandsSchema } from '../../../config/commands/schema.ts';
 import { parseConfig } from '../../../config/config.ts';
 import { builtInIntegrations } from '../../../daemon/integrations.ts';
 import { application, clusterWith } from '../../cli/init-cluster.ts';
+import { adminShell } from './cluster.ts';
 
 const described = (name: string, secret: string) => ({
   name,
@@ -20,8 +21,8 @@ const described = (name: string, secret: string) => ({
 /** Words that Helm, which reads YAML 1.1, could take for something else. */
 const exec = ['sh', '-c', 'echo "{{ .Values }}" <a\n  echo 1: # 2', 'on', '0o7', '1e3', '007', '1:30', '~'];
 
-/** @param shell runs a line with `helm` on its path */
-export function testReviewedValues(shell: (line: string) => Promise<string>): void {
+/** Not for a concurrent suite, in which `clusterWith` would remove its folder when another test ends. */
+export function testReviewedValues(): void {
   test('the chart installs what the review has accepted, and mounts only those Secrets', async () => {
     const { init, run, folder, read, write } = await clusterWith(application('shop'));
     await init('--policy autonomous');
@@ -35,7 +36,7 @@ export function testReviewedValues(shell: (line: string) => Promise<string>): vo
     expect(stdout).toMatch(/pods\/exec in: shop.*helm upgrade --install homeostat .* --kube-context lab/s);
 
     const made = parseAllDocuments(
-      await shell(`helm template homeostat charts/homeostat -f ${folder}/out/helm-values.yaml`),
+      await adminShell(`helm template homeostat charts/homeostat -f ${folder}/out/helm-values.yaml`),
     );
     const objects = made.map((one) => one.toJS());
     const { data } = objects.find((one) => one?.kind === 'ConfigMap');
