@@ -46,11 +46,15 @@ export function consequencesToApprove(checks: readonly GuardCheck[]): string[] {
     .map(({ name, why }) => `${name} ${why.code}`);
 }
 
-/** An approval covers only the consequences that its request named. */
+/**
+ * An approval covers only the consequences that its request named. What cannot be read just now, as after a restart of the
+ * agent, withdraws no open request, since nothing runs before the answer. It counts if it is still unknown then.
+ */
 export function checkApprovalCovers(checks: readonly GuardCheck[], context: GuardContext): GuardCheck[] {
-  const covers = context.approval?.covers;
+  const { covers, state } = context.approval ?? {};
+  const telling = checks.filter(({ code }) => state !== 'requested' || code !== 'GUARD_STATE_UNKNOWN');
   const uncovered =
-    covers && checks.find((check) => consequencesToApprove([check]).some((key) => !covers.includes(key)));
+    covers && telling.find((check) => consequencesToApprove([check]).some((key) => !covers.includes(key)));
   if (uncovered === undefined) return [];
   return [
     failedCheck(

@@ -203,6 +203,19 @@ describe('stored data', () => {
     expect([restart, scale(7), rollback].flatMap(codesOf)).toEqual([]);
   });
 
+  test.each([
+    [null, 'requested', false],
+    [null, 'approved', true],
+    [['/app/orders.sqlite'], 'requested', true],
+  ] as const)('layer files that become %j withdraw an approval that is %s: %s', (layerFiles, state, isWithdrawn) => {
+    const code = reasonCodeFor({
+      actions: [actionOn('workload.rollback', 'worker', { toVersion: 'v0' })],
+      facts: { inventory: clusterWith({ 'worker-4': { layerFiles } }) },
+      approval: testApproval({ covers: [], state }),
+    });
+    expect(code === 'GUARD_NEW_CONSEQUENCE').toBe(isWithdrawn);
+  });
+
   test('a rollback over a writable volume asks; its undo and a restart do not', () => {
     expect(checksOf(rollback, clusterWith(written))).toEqual(older);
     expect(checksOf(rollback, clusterWith({ gateway: { dataVolumes: [] } }))).toEqual([]);
