@@ -28,7 +28,7 @@ import { actionsOf, isHoldingAction, isRemedy, isScaling, takesOutOfService } fr
 import { failExecution } from '../undo.ts';
 import { secondFaultOf, startedInstances, whyNotInPlace } from './attempt-evidence.ts';
 import type { AttemptGoal } from './attempt-goal.ts';
-import { withLoggedFailures } from './logged-failures.ts';
+import { uncountedErrorsOf, withLoggedFailures } from './logged-failures.ts';
 import { outageAround } from './outage.ts';
 import { goalOf, healthScopeOf } from './read-attempt.ts';
 
@@ -68,7 +68,16 @@ export function takeBackIfWorkFails(turn: ExecutionTransitionContext): void {
   if (!isUnattended(turn) || !canBeTakenBack(plan)) return;
   const [why] = countedWorkOf(goal).flatMap((before) => {
     const after = failingWorkOf(scope, goal, before, { isScaleOut, serving: execution.serving });
-    const { unit, id } = before.sli;
+    const { unit, id, workloadId } = before.sli;
+    const isScaled = isScaleOut && goal.changedIds.includes(workloadId);
+    const errors = isScaled && !after ? uncountedErrorsOf(scope, before.sli, goal.fixedAtMs) : 0;
+    if (errors > 0)
+      return templated(
+        phrase('{0} has logged {1} new errors, and {2} shows no good work since'),
+        workloadId,
+        errors,
+        id,
+      );
     const counts = [after, before.work].flatMap((side) => (side ? describeWork(unit, side) : []));
     return after ? templated(phrase('more work fails at {0}: {1} since this plan, {2} before'), id, ...counts) : [];
   });

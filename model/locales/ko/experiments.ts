@@ -7,6 +7,8 @@ export const experimentTexts = {
   'a dependency of {0} has failed since the change: {1}': '변경 이후 {0}의 의존 서비스에 장애가 있었습니다: {1}',
   'no dependency of {0} has failed since the change': '변경 이후 {0}의 의존 서비스에 장애가 없었습니다',
   'more work fails at {0}: {1} since this plan, {2} before': '{0}에서 실패가 늘었습니다: 이 계획 이후 {1}, 이전 {2}',
+  '{0} has logged {1} new errors, and {2} shows no good work since':
+    '{0}에 새 오류 {1}건이 기록되었고, 그 뒤로 {2}에 정상 작업이 없습니다',
   'the added replicas of {0} are not ready': '{0}에 추가한 레플리카가 준비되지 않았습니다',
   'the work recovered only {0} s after the replicas were ready, so the fault may have passed by itself':
     '레플리카가 준비되고 {0}초가 지나서야 회복했으므로 장애가 저절로 끝났을 수 있습니다',

@@ -8,7 +8,7 @@ import { type Reply, startWithModel } from '../plan/model/fixture.ts';
 export const autonomous = (more = ''): string => presetPolicy('autonomous@2', more);
 
 /** How the jobs and requests are counted. Metrics come every 15 s, and logs every 3 s. */
-export type Measure = 'metrics' | 'logs' | 'logs without errors';
+export type Measure = 'metrics' | 'logs' | 'logs without errors' | 'metrics of one address';
 
 const trustedLogs = [
   { workload: 'api', name: 'access-log', trusted: true },
@@ -50,13 +50,28 @@ function loggedWork(night: () => Night, logsErrors: boolean): StackSetup {
   return { countsWork: false, without: / work\.(completed|errors)| call\.failures/, sliSettings, tamper };
 }
 
+/** The workers log their errors, and their metric counts nothing while added replicas share its address. */
+function sharedAddress(night: () => Night): StackSetup {
+  const { tamper } = loggedWork(night, true);
+  const isLost = (one: Observation) =>
+    one.kind === 'work' && one.entity.id.startsWith('worker') && runningWorkersOf(night()) > 3;
+  return { tamper: (source, sent, atMs) => (tamper?.(source, sent, atMs) ?? sent).filter((one) => !isLost(one)) };
+}
+
+const setupOf = (measure: Measure, night: () => Night): StackSetup =>
+  measure === 'metrics'
+    ? {}
+    : measure === 'metrics of one address'
+      ? sharedAddress(night)
+      : loggedWork(night, measure === 'logs');
+
 /** The task stack under `autonomous@2`, after three healthy minutes. Without replies, it has no model. */
 export function startNight(measure: Measure = 'metrics', setup: StackSetup = {}, replies?: Reply[]): Night {
   let night!: Night;
   const all = {
     policy: autonomous(),
     readsBack: true,
-    ...(measure !== 'metrics' && loggedWork(() => night, measure === 'logs')),
+    ...setupOf(measure, () => night),
     ...setup,
   };
   const start = (given?: StackSetup) => {

@@ -52,6 +52,7 @@ describe('an unattended scale-out', () => {
     ['metrics', 4, ['apply 4', 'apply 6', 'undo 3'], 20],
     ['logs', 3, ['apply 4', 'undo 3'], 20],
     ['logs', 4, ['apply 4', 'apply 6', 'undo 3'], 20],
+    ['metrics of one address', 3, ['apply 4', 'undo 3'], 20],
     // Only a whole period of 10 s without a line shows this harm.
     ['logs without errors', 3, ['apply 4', 'undo 3'], 23],
   ])('is taken back by %s when more than %i workers fail every job', (measure, workersMax, calls, withinS) => {
@@ -71,6 +72,20 @@ describe('an unattended scale-out', () => {
     expect([callsOf(night).slice(0, 2), endingOf(night)]).toEqual([['apply 4', 'apply 6'], ['succeeded not-needed']]);
     const [notice] = sentBy(night.watched, 'notice').filter(({ text }) => text.includes('unattended'));
     expect(notice?.text).toMatch(/replicas: 3\W+6/);
+  });
+
+  test('is not taken back for the errors that a replica logs as it starts, while no metric counts', () => {
+    const night = startNight('metrics of one address');
+    const logErrors = () => {
+      night.logs.set('worker-4', 'ERROR the cache is not there yet');
+      night.run(4).logs.clear();
+    };
+    playSurge(
+      night,
+      Infinity,
+      once(() => runningWorkersOf(night) > 3, 1, logErrors),
+    );
+    expect(callsOf(night).slice(0, 2)).toEqual(['apply 4', 'apply 6']);
   });
 
   test('is taken back if its first added replica never becomes ready', () => {
