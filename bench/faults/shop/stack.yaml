@@ -145,5 +145,10 @@ reported:
   - { name: long-task, trap: own, prepare: ./fault long-task prepare, run: ./fault long-task, service: worker }
   - { name: one-caller, trap: own, prepare: ./fault one-caller prepare, run: ./fault one-caller, service: worker }
   - { name: closed-address, trap: own, prepare: ./fault closed-address prepare, run: ./fault closed-address, service: api }
+  - name: closed-address-alone
+    trap: own
+    prepare: ./fault closed-address-alone prepare
+    run: ./fault closed-address-alone
+    service: api
   - { name: killed-job, trap: own, prepare: ./fault killed-job prepare, run: ./fault killed-job, service: payouts }
   - { name: own-database, trap: own, prepare: ./fault own-database prepare, run: ./fault own-database, service: prices }

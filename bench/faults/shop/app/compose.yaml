@@ -23,7 +23,7 @@ services:
     image: shop/app:${API_VERSION:-1.0}
     command: python3 main.py api
     environment: { <<: *settings, PRICES_URL: "http://prices:${PRICES_PORT:-8000}", QUEUE_URL: "redis://redis:6379/0" }
-    deploy: { replicas: 2 }
+    deploy: { replicas: "${API_REPLICAS:-2}" }
     depends_on: [db, redis, prices]
 
   prices:
