@@ -127,7 +127,8 @@ async function looksAt(config: Config, kinds: readonly Integration[], monitor: M
   const calls = callBudget(config.ownLimits.callsPerMinute, systemTime.clock);
   const target = lookTargetsOf(config, kinds, { ...systemTime, calls })?.(monitor, instanceId);
   const lines: string[] = [];
-  for (const look of ['processes', 'space'] as const)
+  // Only the first lines are sent, and the setup has the processes too.
+  for (const look of ['space', 'processes'] as const)
     if (target?.allowed.includes(look)) lines.push(...(await takeLook(look, target)).lines);
   return lines;
 }
