@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { incidentExplaining } from '../../agent/analyze/incidents/by-cause.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLines, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Observation } from '../../model/observation.ts';
 import { templated } from '../../model/statement.ts';
 import { askFirstPolicy, playbooksOnlyPolicy, type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
+import { recordedChange } from './recorded-change.ts';
 
 const recorded = (name: string) =>
   readFileSync(new URL(`../../profiles/${name.replace('/', '/recorded/')}.log`, import.meta.url), 'utf8');
@@ -15,6 +17,7 @@ const recorded = (name: string) =>
 function watch({ isSampled = false, ...setup }: StackSetup & { isSampled?: boolean } = {}) {
   const writers: { id: string; text: string; holds: () => boolean }[] = [];
   const measured: Condition[] = [];
+  const changes: RecordedChange[] = [];
   const unsent: Observation[] = [];
   const watched = new WatchedStack({
     policy: playbooksOnlyPolicy,
@@ -26,7 +29,10 @@ function watch({ isSampled = false, ...setup }: StackSetup & { isSampled?: boole
         );
       if (source !== 'docker') return sent;
       for (const { id, text, holds } of writers) if (holds()) log(id, text);
-      return isSampled && observedAtMs % 30_000 !== 0 ? sent : [...sent, ...unsent.splice(0)];
+      const all = sent.map((seen) =>
+        seen.kind === 'inventory' ? { ...seen, part: { ...seen.part, recordedChanges: [...changes] } } : seen,
+      );
+      return isSampled && observedAtMs % 30_000 !== 0 ? all : [...all, ...unsent.splice(0)];
     },
   });
   function log(id: string, lines: string) {
@@ -61,7 +67,7 @@ function watch({ isSampled = false, ...setup }: StackSetup & { isSampled?: boole
     const { causes, ...summary } = watched.run(seconds).summary();
     return { ...summary, cause: causes.at(-1), text: findings().flatMap(conditionLines).join('\n') };
   };
-  return { watched, stack: watched.stack, knowledge, log, repeat, measure, measured, findings, result };
+  return { watched, stack: watched.stack, knowledge, log, repeat, measure, measured, changes, findings, result };
 }
 
 const unattended = askFirstPolicy.replace('effect: ask', 'effect: auto, evidence: queried');
@@ -147,6 +153,18 @@ it.each([
     cause: 'postgresql-schema-mismatch api',
     actions,
   });
+});
+
+it.each([
+  ['of its own setting', 'nginx', 0, ['open']],
+  ['of another workload', 'worker', 0, []],
+  ['that was loaded long ago', 'nginx', 3_600_000, []],
+])('a line that only explains, after a change %s', (_, id, agoMs, incidents) => {
+  const { watched, repeat, changes, result } = watch(unanswered);
+  const atMs = watched.kernel.nowMs() - agoMs;
+  changes.push(recordedChange(id, { atMs: atMs - 600_000, loads: [{ workloadId: id, atMs }] }));
+  repeat('nginx-1', recorded('nginx/body-too-large'));
+  expect(result(60)).toMatchObject({ incidents, actions: [] });
 });
 
 it.each(['redis/maxmemory.client', 'python/open-files'])(

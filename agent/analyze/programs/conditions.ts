@@ -17,7 +17,7 @@ import {
   describeErrors,
   describeFailedAnswers,
   describeFault,
-  followsRollout,
+  followsChange,
   onsetMsOf,
   type ProgramFault,
   reachOf,
@@ -60,7 +60,7 @@ function standsAlone(scope: ServiceScope, fault: ProgramFault): boolean {
   if (rule.role === 'explanation')
     return (
       sightings.some(({ hasExited }) => hasExited) ||
-      (isFrequent && rule.helps.includes('rollback') && followsRollout(scope, fault))
+      (isFrequent && rule.helps.includes('rollback') && followsChange(scope, fault))
     );
   return rule.role !== 'symptom' || isFrequent;
 }

@@ -66,9 +66,21 @@ function about(type: string, entity: EntityRef) {
 /** When the logs first showed it; Infinity if only metrics do. */
 export const onsetMsOf = ({ sightings }: ProgramFault): number => Math.min(...sightings.map(({ run }) => run.sinceMs));
 
-export function followsRollout(scope: ServiceScope, fault: ProgramFault): boolean {
-  const sinceMs = onsetMsOf(fault) - (rolloutsOf(scope, fault.entity.id).at(-1)?.observedAtMs ?? Number.NaN);
+function beganSoonAfter(fault: ProgramFault, atMs: number): boolean {
+  const sinceMs = onsetMsOf(fault) - atMs;
   return sinceMs >= -rolloutWithinMs.after && sinceMs <= rolloutWithinMs.before;
+}
+
+const followsRollout = (scope: ServiceScope, fault: ProgramFault): boolean =>
+  beganSoonAfter(fault, rolloutsOf(scope, fault.entity.id).at(-1)?.observedAtMs ?? Number.NaN);
+
+/** A setting can also change without a rollout, as in a mounted file that a restart or a reload puts into effect. */
+export function followsChange(scope: ServiceScope, fault: ProgramFault): boolean {
+  const { id } = fault.entity;
+  const timesMs = (scope.topology.inventory.recordedChanges ?? [])
+    .filter(({ ended, traits, workloadIds }) => !ended && traits.includes('setting') && workloadIds.includes(id))
+    .flatMap(({ atMs, loads }) => [atMs, ...loads.flatMap((load) => (load.workloadId === id ? load.atMs : []))]);
+  return followsRollout(scope, fault) || timesMs.some((atMs) => beganSoonAfter(fault, atMs));
 }
 
 /** The workloads that may feel a fault: its own, those that log it, and their callers. */
