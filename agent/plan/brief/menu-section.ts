@@ -45,14 +45,15 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
     const number = reasons.indexOf(reason) + 1;
     return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
   });
-  const notes = shown.flatMap(({ entry: { id, notes = [] } }) =>
-    notes.length > 0 ? `Note on ${id}: ${notes.map((note) => scope.quote(note, charsMax.note)).join('; ')}` : [],
+  const notes = notesOn(
+    scope,
+    shown.map(({ entry }) => entry),
   );
   const leftOut = readable.length - shown.length;
   return {
     lines: [
       ...lines,
-      ...fitting(notes, charsMax.notes, ({ length }) => length),
+      ...notes,
       ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
       ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
       ...effects.flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),
@@ -66,6 +67,17 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
       why,
     })),
   };
+}
+
+/** A repair cannot be chosen without its note. If not all fit, those of the entries that can run at once are kept. */
+function notesOn(scope: BriefScope, entries: readonly MenuEntry[]): string[] {
+  const all = entries.flatMap(({ id, verdict, notes = [] }) => {
+    const text = `Note on ${id}: ${notes.map((note) => scope.quote(note, charsMax.note)).join('; ')}`;
+    return notes.length > 0 ? { text, need: Object.keys(verdicts).indexOf(verdict) } : [];
+  });
+  const byNeed = all.toSorted((a, b) => a.need - b.need);
+  const kept = new Set(fitting(byNeed, charsMax.notes, ({ text }) => text.length));
+  return all.filter((one) => kept.has(one)).map(({ text }) => text);
 }
 
 /** A reason without the name of its target, so that entries can share it. */

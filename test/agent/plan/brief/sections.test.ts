@@ -302,3 +302,13 @@ describe('an agent that arrives late', () => {
     expect(shop.section('LOGS')).toMatch(/not known whether new: ERROR cannot reach/);
   });
 });
+
+test('a menu with too many notes keeps those of the repairs that run unattended', () => {
+  const menu = Array.from({ length: 20 }, (_, index) => ({
+    ...({ id: `M${index + 1}`, action: 'custom', target: workload('api'), value: `custom.r${index}` } as const),
+    ...{ does: templated('run it'), why: templated('why'), notes: [templated('It helps. '.repeat(30))] },
+    verdict: index === 19 ? ('auto' as const) : ('ask' as const),
+  }));
+  const { text } = new Shop().run(60).open().brief({ menu });
+  expect(['M1', 'M19', 'M20'].filter((id) => text.includes(`Note on ${id}:`))).toEqual(['M1', 'M20']);
+});
