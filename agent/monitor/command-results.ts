@@ -8,6 +8,8 @@ export interface CommandResults {
   last: CommandObservation;
   /** An inspection's newest healthy outputs, oldest first. The last may have been taken before a fault was noticed. */
   healthy: readonly CommandObservation[];
+  /** A gauge's readings of the last ten minutes in its present instance, oldest first. */
+  readings: readonly { readonly atMs: number; readonly used: number; readonly isClimb: boolean }[];
   /** When the first of a probe's failures since its last pass ended. */
   failingSinceMs: number | null;
   /** Why a probe's failures say nothing of the application: its program is `missing`, or counted `work-is-good`. */

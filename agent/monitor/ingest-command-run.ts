@@ -2,6 +2,7 @@ import type { CommandObservation } from '../../model/observation.ts';
 import { resourceKindOf, resourceType } from '../../model/prediction/resource.ts';
 import { sliNameOfProbe } from '../../model/telemetry/sli.ts';
 import type { CommandResults } from './command-results.ts';
+import { keepGaugeReading } from './gauge-climb.ts';
 import type { Monitor } from './monitor.ts';
 import { ingestWork } from './slis/ingest-work.ts';
 
@@ -16,8 +17,15 @@ export function ingestCommandRun(monitor: Monitor, run: CommandObservation): voi
       if (sli.isCommand && sli.name === sliNameOfProbe(name)) monitor.work.remove(sli.id);
     return;
   }
-  const results = monitor.commands.get(name) ?? { last: run, healthy: [], failingSinceMs: null, suspicion: null };
+  const results = monitor.commands.get(name) ?? {
+    last: run,
+    healthy: [],
+    readings: [],
+    failingSinceMs: null,
+    suspicion: null,
+  };
   monitor.commands.set(name, results);
+  keepGaugeReading(results, run);
   results.last = run;
   if (run.isHealthy) results.healthy = [...results.healthy, run].slice(-healthyOutputsMax);
   if (list === 'probes') countProbe(monitor, results);

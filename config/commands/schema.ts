@@ -76,7 +76,9 @@ export const probeCommandSchema = reading.extend({
     ),
 });
 export const inspectionCommandSchema = reading;
-export const gaugeCommandSchema = reading.extend({ every: every.describe('time between two runs; default: 1m') });
+export const gaugeCommandSchema = reading.extend({
+  every: every.describe('time between two runs; default: 1m, and 5s while it climbs fast'),
+});
 
 /** A repair without the checks that span its keys. */
 export const repairFields = actionFields.extend({

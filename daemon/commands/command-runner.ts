@@ -1,4 +1,5 @@
 import type { AgentState } from '../../agent/agent-state.ts';
+import { climbingGaugeEveryMs, hasClimbed } from '../../agent/monitor/gauge-climb.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { workloadIdNamed } from '../../agent/monitor/slis/listed-slis.ts';
 import type { Clock } from '../../agent/ports.ts';
@@ -45,11 +46,14 @@ export class CommandRunner {
     this.#withdrawAllBut(readings, monitor, nowMs);
     const needs = new Map<string, InspectionNeeds>();
     for (const reading of readings) {
-      const { list, entry, everyMs } = reading;
+      const { list, entry } = reading;
       const busy = this.#running.values().filter((one) => one.list !== 'probes');
       if (this.#running.has(entry.name) || (list !== 'probes' && busy.toArray().length >= parallelMax)) continue;
       const last = this.#started.get(entry.name);
       if (list !== 'inspections') {
+        // An interval that the owner has set is kept.
+        const isFast = entry.every === undefined && hasClimbed(monitor.commands.get(entry.name));
+        const everyMs = isFast ? climbingGaugeEveryMs : reading.everyMs;
         if (!last || Math.abs(nowMs - last.startedAtMs) >= everyMs) void this.#run(monitor, reading, '', false);
         continue;
       }

@@ -8,6 +8,7 @@ import { commandProblems, commandRows } from '../../views/command-results.ts';
 import { startWithModel } from '../agent/plan/model/fixture.ts';
 import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../fixtures/task-stack/watch.ts';
+import { commandsSetup } from '../night/commands.ts';
 
 const entry = (name: string, workload: string) => ({ name, workload, purpose: `the purpose of ${name}`, exec: ['x'] });
 const file = commandsSchema.parse({
@@ -216,6 +217,70 @@ test('a gauge that grows is forecast to reach its limit, and one that sits at it
   await growing.run(1_500);
   expect(growing.brief()).toMatch(/forecast: .*slots/);
   expect((await full.run(1_500)).incidents).toEqual([]);
+});
+
+describe('a gauge that moves fast', () => {
+  /** From now on the gauge prints this function of the seconds that have passed. */
+  function follow(night: Commanded, usedAt: (seconds: number) => number): Commanded {
+    const { kernel } = night.watched;
+    const fromMs = kernel.nowMs();
+    night.slots = () => Math.min(1_000, Math.round(usedAt((kernel.nowMs() - fromMs) / 1_000)));
+    return night;
+  }
+  const fullAfter200s = (seconds: number) => 10 + 25 * Math.floor(seconds / 5);
+
+  test.each([600, 620, 640, 655])('opens an incident 40 s before it is full (%#)', async (healthyS) => {
+    const night = follow(await new Commanded().run(healthyS), fullAfter200s);
+    expect((await night.run(160)).incidents).toEqual(['open']);
+    expect(night.brief()).toMatch(/gauge slots .* of 1000; it was 10 \d+ min/);
+    const runs = (await night.run(720)).count('slots');
+    expect((await night.run(180)).count('slots') - runs).toBe(3);
+  });
+
+  test('keeps an interval that the owner has set', async () => {
+    const night = new Commanded();
+    night.commands = commandsSchema.parse({ gauges: [{ ...entry('slots', 'db'), every: '1m' }] });
+    expect((await follow(night, fullAfter200s).run(230)).count('slots')).toBe(4);
+  });
+
+  test.each<[string, (seconds: number) => number]>([
+    ['noise', (seconds) => 100 + 700 * Math.abs((Math.sin(Math.floor(seconds)) * 43_758) % 1)],
+    ['a saw-tooth', (seconds) => 100 + 2 * (seconds % 250)],
+    ['one step', (seconds) => (seconds < 700 ? 10 : 850)],
+  ])('is no incident with %s', async (_, usedAt) => {
+    const night = await follow(await new Commanded().run(300), usedAt).run(1_500);
+    expect(night.incidents).toEqual([]);
+  });
+
+  test('stops warning of a steep saw-tooth, whose first rise looks like a real one', async () => {
+    const night = await follow(await new Commanded().run(300), (seconds) => 100 + 7 * (seconds % 97)).run(600);
+    const early = night.incidents;
+    expect((await night.run(900)).incidents).toEqual(early.map(() => 'recovered'));
+    expect(night.pages).toEqual([]);
+  });
+
+  test('puts the accepted repairs before the model, and its choice runs alone once work fails', async () => {
+    let night!: Commanded;
+    const repair = 'custom db custom.analyze';
+    const { requests } = startWithModel(
+      [{ choices: [repair], values: [{ entry: repair, name: 'table', value: 'orders' }] }],
+      { ...commandsSetup, countsWork: false },
+      { writesRepairs: true },
+      (all) => {
+        night = new Commanded(all);
+        return night.watched;
+      },
+    );
+    const { actions } = night.watched;
+    follow(await night.run(600), (seconds) => (actions.length > 0 ? 10 : fullAfter200s(seconds)));
+    night.probe = () => (night.slots() < 1_000 ? passed : failed);
+    await night.run(190);
+    expect(requests[0]?.user).toMatch(/forecast: .*slots.*custom.analyze on db: asks/s);
+    expect(actions).toEqual([]);
+    const { records } = (await night.run(100)).watched;
+    expect(actions).toEqual(['custom.analyze db']);
+    expect(records.find((record) => record.type === 'outcome')).toMatchObject({ result: 'succeeded' });
+  });
 });
 
 describe('a model’s restart of a workload other than the probe’s', () => {

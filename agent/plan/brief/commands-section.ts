@@ -33,7 +33,7 @@ export function commandsSection(scope: BriefScope): Fact[] {
     compared.flatMap(({ change, facts }) => (change > 0 === isChanged ? facts.slice(from, to) : []));
   const fullest = gauges
     .sort((a, b) => shareOf(b.last) - shareOf(a.last))
-    .map(({ last }): Fact => ({ text: describeGauge(scope, last), place: 1 + compared.length }));
+    .map((results): Fact => ({ text: describeGauge(scope, results), place: 1 + compared.length }));
   return [
     ...probes.flatMap((results) => describeProbe(scope, results)).map((text) => ({ text, place: 0 })),
     ...factsOf(true, 0, 1),
@@ -73,10 +73,11 @@ function describeProbe(scope: BriefScope, { last, suspicion }: CommandResults, w
 
 const shareOf = ({ gauge }: CommandObservation): number => (gauge ? gauge.used / gauge.limit : -1);
 
-function describeGauge(scope: BriefScope, run: CommandObservation): string {
+function describeGauge(scope: BriefScope, { last: run, readings: [first] }: CommandResults): string {
   const { gauge, problem = '', observedAtMs } = run;
   const value = gauge ? `${gauge.used} of ${gauge.limit}` : `no reading (${scope.quote(problem, 100)})`;
-  return `${titleOf(scope, 'gauge', run)}, ${ago(scope, observedAtMs)}: ${value}`;
+  const was = first && first.used !== gauge?.used ? `; it was ${first.used} ${ago(scope, first.atMs)}` : '';
+  return `${titleOf(scope, 'gauge', run)}, ${ago(scope, observedAtMs)}: ${value}${was}`;
 }
 
 const outputOf = ({ lines, problem }: CommandObservation): string[] =>
