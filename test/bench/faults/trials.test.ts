@@ -216,8 +216,8 @@ describe('the choice of trials', () => {
     expect(chosen('--live --unattended --set covered')).toHaveLength(15);
   });
 
-  it("has 25 traps, and a report for each of the shop's that is not our own", () => {
-    expect(trials.filter(isTrap)).toHaveLength(25);
+  it("has 26 traps, and a report for each of the shop's that is not our own", () => {
+    expect(trials.filter(isTrap)).toHaveLength(26);
     expect(trap.stack.reported.filter(({ trap, source }) => trap && trap !== 'own' && !source)).toEqual([]);
   });
 
