@@ -39,9 +39,11 @@ async function readExec(exec: Exec, stream: Duplex, output: BoundedOutput, abort
   });
   exec.modem.demuxStream(stream, sink, sink);
   await finished(addAbortSignal(abortSignal, stream), { writable: false });
+  // A pooled connection may be closed just as it is used again. The exit code is still there, so it is asked for once more.
+  const inspect = () => exec.inspect({ abortSignal });
   // A command may close its output before it ends.
   for (; ; await wait(pollMs, undefined, { signal: abortSignal })) {
-    const { Running, ExitCode } = await exec.inspect({ abortSignal });
+    const { Running, ExitCode } = await inspect().catch(inspect);
     if (!Running && ExitCode !== null) return ExitCode;
   }
 }
