@@ -64,8 +64,9 @@ export const nightlyEntries: readonly NightlyEntry[] = [
   e2e('tue', 60, 'data engines', 'data-engines'),
   e2e('tue', 25, 'Spark on YARN and Kubernetes', 'spark-deployments'),
   budgeted('sat', 6, 'the judge of repairs', 'judge', 5_000),
-  budgeted('tue', 5, 'lying sensors', 'sensors', 5_000),
-  budgeted('tue', 5, 'a stolen ingest token', 'attacker', 20_000),
+  e2e('tue', 10, 'stored drafts of commands', 'stored-drafts'),
+  budgeted('tue', 3, 'lying sensors', 'sensors', 5_000),
+  budgeted('tue', 2, 'a stolen ingest token', 'attacker', 20_000),
 
   e2e('wed', 50, 'hosts', 'hosts'),
   e2e('wed', 25, 'replacing containers', 'replacement-'),
