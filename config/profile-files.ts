@@ -5,7 +5,7 @@ import type { Problem } from '../model/problem.ts';
 import { parseDocumentWithSchema } from './document.ts';
 import { readTextOrProblem } from './files/read-text.ts';
 import { packageRoot } from './package-root.ts';
-import { type Profile, profileSchema } from './profile.ts';
+import { isUnconfirmed, type Profile, profileSchema } from './profile.ts';
 
 type LoadedProfiles =
   | { readonly ok: true; readonly profiles: readonly Profile[] }
@@ -26,7 +26,7 @@ export function loadProfiles(folders: readonly string[] = []): LoadedProfiles {
   const own = readProfiles(folders);
   if (!own.ok) return own;
   const kept = builtInProfiles().filter(({ name }) => !own.profiles.some((profile) => profile.name === name));
-  return { ok: true, profiles: genericLast([...own.profiles, ...kept]) };
+  return { ok: true, profiles: profilesInOrder([...own.profiles, ...kept]) };
 }
 
 /** Like `loadProfiles`, for callers that leave the reporting of errors to `run` and `doctor`. */
@@ -35,8 +35,13 @@ export function usableProfiles(folders?: readonly string[]): readonly Profile[] 
   return loaded.ok ? loaded.profiles : builtInProfiles();
 }
 
-const genericLast = (profiles: readonly Profile[]) =>
-  profiles.toSorted((a, b) => Number(a.generic) - Number(b.generic));
+const rankOf = (profile: Profile): number => (isUnconfirmed(profile) ? 2 : Number(profile.generic));
+
+/** The first profile that reads a metric keeps it, so an unconfirmed draft gets only what no other reads. */
+export const profilesInOrder = (profiles: readonly Profile[]) => profiles.toSorted((a, b) => rankOf(a) - rankOf(b));
+
+export const parseProfile = (text: string, file: string) =>
+  parseDocumentWithSchema(text, file, { schema: profileSchema, prefix: 'PROFILE' });
 
 export const profileFilesIn = (folder: string): string[] =>
   globSync(['profile.yaml', '*/profile.yaml'], { cwd: folder }).map((file) => join(folder, file));
@@ -53,12 +58,10 @@ export function readProfiles(folders: readonly string[]): LoadedProfiles {
     }
     for (const file of files.sort()) {
       const read = readTextOrProblem(file);
-      const parsed = read.ok
-        ? parseDocumentWithSchema(read.text, file, { schema: profileSchema, prefix: 'PROFILE' })
-        : read;
+      const parsed = read.ok ? parseProfile(read.text, file) : read;
       if (parsed.ok) profiles.push({ ...parsed.value, name: basename(dirname(file)), file });
       else problems.push(...parsed.problems);
     }
   }
-  return problems.length > 0 ? { ok: false, problems } : { ok: true, profiles: genericLast(profiles) };
+  return problems.length > 0 ? { ok: false, problems } : { ok: true, profiles: profilesInOrder(profiles) };
 }

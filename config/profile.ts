@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { memoizeWeak } from '../model/collections/memoize.ts';
 import { phrase } from '../model/messages/language.ts';
 import { profileCommands } from './profile-commands.ts';
 import { profileConcurrency } from './profile-concurrency.ts';
@@ -126,6 +127,21 @@ export interface Profile extends Readonly<z.output<typeof profileSchema>> {
   readonly name: string;
   readonly file: string;
 }
+
+export const isUnconfirmed = ({ draft }: Pick<Profile, 'draft'>): boolean => draft?.confirmed === false;
+
+/** A role or a named fault would make a repair ask, so a draft says neither before its owner has confirmed it. */
+export const profileInForce = memoizeWeak(
+  (profile: Profile): Profile =>
+    isUnconfirmed(profile)
+      ? { ...profile, holdsData: false, keepsDataInMemory: false, runsOnceWith: [], conditions: [] }
+      : profile,
+);
+
+/** The profiles that give samples, faults and resources. These do not say where they come from, as an SLI does. */
+export const confirmedAmong = memoizeWeak((profiles: readonly Profile[]) =>
+  profiles.some(isUnconfirmed) ? profiles.filter((profile) => !isUnconfirmed(profile)) : profiles,
+);
 
 export type LabelMatch = z.output<typeof labelMatch>;
 export type ProfileMetric = z.output<typeof metricMapping>;

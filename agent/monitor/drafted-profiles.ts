@@ -1,4 +1,4 @@
-import type { Profile } from '../../config/profile.ts';
+import { isUnconfirmed, type Profile } from '../../config/profile.ts';
 import { matchesAny, recognize } from '../../config/profile-recognition.ts';
 import { idNamed } from '../../model/cluster/entity-alias.ts';
 import { infrastructureName } from '../../model/cluster/infrastructure.ts';
@@ -11,21 +11,19 @@ import { instancesWithProfiles } from './match-members.ts';
 import type { Monitor } from './monitor.ts';
 import { applicationOf } from './slis/applications.ts';
 
-const defines = ({ requests, calls, metrics }: Profile, { name }: Pick<Sli, 'name'>): boolean =>
+const defines = ({ requests, calls, metrics }: Profile, name: string): boolean =>
   [requests ?? [], calls].flat().some(({ counters }) => matchesAny(counters, name)) ||
   metrics.some(({ from }) => from === name);
 
-export const unconfirmedDrafts = ({ programs }: Monitor): Profile[] =>
-  programs.profiles.filter(({ draft }) => draft?.confirmed === false);
+export const unconfirmedDrafts = ({ programs }: Monitor): Profile[] => programs.profiles.filter(isUnconfirmed);
 
-/** Whether all that a draft measures shows as SLIs. */
-export const countsOnlyWork = ({ metrics, resources, conditions, slis, queues, up }: Profile): boolean =>
-  [metrics, resources, conditions, slis].every(({ length }) => length === 0) && (queues ?? up) === undefined;
+const countsWork = ({ requests, calls, metrics }: Profile): boolean =>
+  requests !== undefined || calls.length + metrics.length > 0;
 
 /** The workloads that run a draft's program, or whose work it counts. One that no engine runs is undefined. */
 const workloadsOf = (monitor: Monitor, profile: Profile): (string | undefined)[] => [
   ...(profile.draft?.workloads ?? []).map((name) => idNamed([monitor.engineInventory ?? {}], 'workload', name)),
-  ...monitor.work.list().flatMap((sli) => (defines(profile, sli) ? sli.workloadId : [])),
+  ...monitor.work.list().flatMap((sli) => (sli.draft === profile.name ? sli.workloadId : [])),
   ...instancesWithProfiles(monitor).flatMap((own) =>
     recognize([profile], own.profile).map(() => own.instance.workloadId),
   ),
@@ -45,7 +43,9 @@ function mayMeasure(monitor: Monitor, profile: Profile, workloadId: string, reac
 /** Whether an SLI may exist only through these drafts. `init` suggests SLOs from a draft too, for what that measures. */
 export const mayBeCountedBy = (monitor: Monitor, drafts: readonly Profile[], sli: Sli): boolean =>
   drafts.some((draft) =>
-    sli.source === 'slo' ? mayMeasure(monitor, draft, sli.workloadId, 'directly') : defines(draft, sli),
+    sli.source === 'slo'
+      ? countsWork(draft) && mayMeasure(monitor, draft, sli.workloadId, 'directly')
+      : sli.draft === draft.name,
   );
 
 /** Why these drafts keep the measurements of the targets from proving a fault. For a node or the like, any draft counts. */
@@ -65,15 +65,18 @@ export function whyMeasuresUnconfirmed(
   return found && templated(phrase('a model drafted the profile {0}; accept it with homeostat review'), found.name);
 }
 
-/** Whether only a model's draft may be what counts a workload's requests. That does not identify its protocol. */
-export function areRequestsDrafted(monitor: Monitor, id: string): boolean {
+/**
+ * Whether only a model's draft may be what counts a workload's requests. That does not identify its protocol.
+ * @param hasSamples whether samples show them, which an unconfirmed draft never maps
+ */
+export function areRequestsDrafted(monitor: Monitor, id: string, hasSamples: boolean): boolean {
   const drafts = monitor.programs.profiles.filter(
     (own) => own.draft?.model && (own.requests || own.calls.length > 0) && mayMeasure(monitor, own, id),
   );
   const isIndependent = (sli: Sli) =>
     sli.workloadId === id && sli.unit !== 'jobs' && sli.isTrusted && !mayBeCountedBy(monitor, drafts, sli);
-  return drafts.length > 0 && !monitor.work.list().some(isIndependent);
+  return drafts.some((own) => !(hasSamples && isUnconfirmed(own))) && !monitor.work.list().some(isIndependent);
 }
 
 export const isCountedByDraft = ({ programs }: Monitor, name: string): boolean =>
-  programs.profiles.some((profile) => profile.draft && defines(profile, { name }));
+  programs.profiles.some((profile) => profile.draft && defines(profile, name));

@@ -258,6 +258,8 @@ export function applyReviewedOptions(monitor: Monitor, options: MonitorOptions):
   for (const [key, value] of Object.entries(reviewedPartOf(options)))
     if (!isSameData(value, Reflect.get(monitor, key))) Object.assign(monitor, { [key]: value });
   for (const { programs } of [monitor, monitor.pushed]) programs.replaceProfiles(options.profiles ?? []);
+  for (const { id, draft } of monitor.work.list())
+    if (draft && !monitor.programs.profiles.some(({ name }) => name === draft)) monitor.work.remove(id);
 }
 
 /** Limit on pushed series: at most 70 MB. */

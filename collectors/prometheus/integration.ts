@@ -218,7 +218,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     const { loadProfiles } = await import('../../config/profile-files.ts');
     const loaded = loadProfiles(profileFolders);
     if (!loaded.ok) return loaded;
-    const { profiles } = loaded;
+    const profiles = (await import('../../config/profile-drafts.ts')).followDrafts(loaded.profiles);
     const { ExportedConsumers } = await import('./consumers/exported-consumers.ts');
     const consumers = new ExportedConsumers(given.groups, kept);
     const { prometheusCollector } = await import('./prometheus-collector.ts');

@@ -34,7 +34,7 @@ import { isConventionalMetric } from './slis/conventions.ts';
 import { scrapedCounters } from './slis/counter-source.ts';
 import { MetricSlis } from './slis/metric-slis.ts';
 import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts';
-import { type PrometheusSource, profilesOf } from './source.ts';
+import { confirmedProfilesOf, type PrometheusSource, profilesOf } from './source.ts';
 
 /** Metrics endpoints that the agent scrapes directly, without a Prometheus server. */
 export interface DirectScrapeSource extends Pick<PrometheusSource, 'profiles' | 'metricSlis' | 'findLimits'> {
@@ -69,14 +69,15 @@ const cachedNamesMax = 20_000;
 const cachedNameCharsMax = 200;
 
 export function wantedBy(source: Pick<DirectScrapeSource, 'profiles'>): (name: string) => boolean {
-  const readOf = seriesReadsOf(profilesOf(source));
-  const ofResources = resourceMetricsOf(profilesOf(source)).union(new Set([processStart]));
+  const profiles = profilesOf(source);
+  const readOf = seriesReadsOf(profiles);
+  const ofResources = resourceMetricsOf(profiles).union(new Set([processStart]));
   const isWanted = (name: string) =>
     ofResources.has(name) ||
     /^kafka_/.test(name) ||
     isConsumerMetric(name) ||
     isConventionalMetric(name) ||
-    isSliMetric(profilesOf(source), name) ||
+    isSliMetric(profiles, name) ||
     facts.has(name) ||
     measured.has(name) ||
     readOf(name) !== null;
@@ -119,7 +120,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const budget = budgetOf(source.memoryBytes);
   const isRecognized = wantedBy(source);
   const declared = new Set(source.metricSlis?.flatMap(({ metric, failures }) => [metric, failures]));
-  const limits = source.findLimits ? new ScrapedLimits(profilesOf(source)) : undefined;
+  const limits = source.findLimits ? new ScrapedLimits(confirmedProfilesOf(source)) : undefined;
   const wanted = (name: string) => limits?.wants(name) || isRecognized(name) || declared.has(name);
   const targets = Object.entries(source.scrape).flatMap(([job, urls]) =>
     urls.map((url): ScrapeState => {
@@ -131,7 +132,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const scraped = new ScrapedMetrics(targets.map(({ reader }) => reader));
   const snapshotAt = snapshotCache(targets, scraped);
   const profileSeriesAt = scrapedProfileSeries(targets);
-  const sampler = new ProfileSampler(profilesOf(source));
+  const sampler = new ProfileSampler(source);
   const slis = new MetricSlis(source);
   // The last values of an exporter that fails would look like consumers and resources that stand still.
   const answering = () => targets.flatMap(({ reader, failure }) => (failure === null ? reader : []));
@@ -163,7 +164,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
     },
     resources: {
       current: async (snapshot, nowMs) => ({
-        readings: scrapedResources(profilesOf(source), answering(), snapshot, nowMs, limits),
+        readings: scrapedResources(confirmedProfilesOf(source), answering(), snapshot, nowMs, limits),
         failures: [],
       }),
     },

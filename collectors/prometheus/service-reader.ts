@@ -13,7 +13,7 @@ import { queriedCounters } from './slis/counter-source.ts';
 import { MetricSlis } from './slis/metric-slis.ts';
 import type { SliReport } from './slis/rule-reader.ts';
 import type { PrometheusSnapshot } from './snapshot.ts';
-import { coarseStepMsOf, type PrometheusSource, profilesOf } from './source.ts';
+import { coarseStepMsOf, type PrometheusSource } from './source.ts';
 import { WatchedCounters } from './watched-counters.ts';
 
 export interface ServiceSamples {
@@ -40,7 +40,7 @@ export interface ServiceReader {
 export function createServiceReader(source: PrometheusSource): ServiceReader {
   const { queues = [], series: custom = [] } = source;
   const profileSeries = new QueriedProfileSeries(source);
-  const profiles = new ProfileSampler(profilesOf(source), queues);
+  const profiles = new ProfileSampler(source);
   // Their baseline is the last minutes, which a coarse replay passes over.
   const counters =
     source.watchCounters && coarseStepMsOf(source) === undefined ? new WatchedCounters(source) : undefined;

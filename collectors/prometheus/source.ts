@@ -1,5 +1,5 @@
 import type { ApiCallBudget, Clock, PastTime } from '../../agent/ports.ts';
-import type { Profile } from '../../config/profile.ts';
+import { confirmedAmong, type Profile } from '../../config/profile.ts';
 import { builtInProfiles } from '../../config/profile-files.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { MetricSli } from '../../model/telemetry/metric-sli.ts';
@@ -20,8 +20,8 @@ export interface PrometheusSource {
   readonly metricSlis?: readonly MetricSli[] | undefined;
   readonly watchCounters?: boolean | undefined;
   readonly findLimits?: boolean | undefined;
-  /** Default: the built-in profiles. */
-  readonly profiles?: readonly Profile[];
+  /** Default: the built-in profiles. A function gives those of the moment. */
+  readonly profiles?: readonly Profile[] | (() => readonly Profile[]);
   /** The configured poll interval. */
   readonly everyMs?: number | undefined;
   /** Called for each answered query, with the number of series returned. */
@@ -41,7 +41,10 @@ export interface CustomSeries {
   readonly query: string;
 }
 
-export const profilesOf = ({ profiles }: Pick<PrometheusSource, 'profiles'>) => profiles ?? builtInProfiles();
+export const profilesOf = ({ profiles = builtInProfiles }: Pick<PrometheusSource, 'profiles'>): readonly Profile[] =>
+  typeof profiles === 'function' ? profiles() : profiles;
+
+export const confirmedProfilesOf = (source: Pick<PrometheusSource, 'profiles'>) => confirmedAmong(profilesOf(source));
 
 /** The step of a replay that passes over several of a daemon's polls at once. */
 export function coarseStepMsOf({ past }: PrometheusSource): number | undefined {

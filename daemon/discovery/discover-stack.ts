@@ -1,7 +1,7 @@
 import { calleesOf } from '../../agent/analyze/services/service-graph.ts';
 import { instancesWithProfiles } from '../../agent/monitor/match-members.ts';
 import { consumersOf, type Topology, topologyOf } from '../../agent/monitor/topology.ts';
-import type { Profile } from '../../config/profile.ts';
+import { type Profile, profileInForce } from '../../config/profile.ts';
 import { identifiesServer, recognize } from '../../config/profile-recognition.ts';
 import { aliasesOf, idNamed } from '../../model/cluster/entity-alias.ts';
 import { infrastructureName } from '../../model/cluster/infrastructure.ts';
@@ -13,7 +13,8 @@ import { inferQueueRoles } from './queue-roles.ts';
 import type { Stack, StackQueue, StackService } from './stack.ts';
 
 /** The services, programs, dependencies and queues in what the scans saw. */
-export function discoverStack(joined: JoinedScans, profiles: readonly Profile[]): Stack {
+export function discoverStack(joined: JoinedScans, given: readonly Profile[]): Stack {
+  const profiles = given.map((profile) => profileInForce(profile));
   const { observedInventory: inventory, engineInventory } = joined.monitor;
   const surveys = joined.sources.flatMap(({ result }) => result.metrics ?? []);
   const sight = {

@@ -104,8 +104,8 @@ export class ReviewedFiles {
 
 /** The collectors have read the other entries of `slis` at the start, so only its probes change. */
 function withReviewedKeys(running: Config, found: Config): Config {
-  const { commands: _, roles: __, guessedRoles: ___, slis: before = [], ...rest } = running;
-  const { commands, roles, guessedRoles, slis: now = [] } = found;
+  const { commands: _, roles: __, guessedRoles: ___, profiles: ____, slis: before = [], ...rest } = running;
+  const { commands, roles, guessedRoles, profiles, slis: now = [] } = found;
   const others = (entries: readonly SliEntry[]) => entries.filter(({ probe }) => probe === undefined);
   const slis = isSameData(others(before), others(now)) ? now : [...others(before), ...now.filter(({ probe }) => probe)];
   return {
@@ -113,6 +113,7 @@ function withReviewedKeys(running: Config, found: Config): Config {
     ...(commands && { commands }),
     ...(roles && { roles }),
     ...(guessedRoles && { guessedRoles }),
+    ...(profiles && { profiles }),
     ...(slis.length > 0 && { slis }),
   };
 }

@@ -15,6 +15,8 @@ export interface WorkMeasure {
   readonly cannotConfirm?: true;
   /** It counts the runs of an accepted command. That is only sent from its workload, and measures the whole application. */
   readonly isCommand?: true;
+  /** The drafted profile without which it would not be counted this way. */
+  readonly draft?: string;
   /** What looks wrong in the owner's definition of it. The API serves it as text. */
   readonly warning?: Statement | string;
 }

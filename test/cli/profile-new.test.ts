@@ -140,13 +140,20 @@ test('an existing file, an unusable folder and an unknown workload are refused b
 test("a model's measures work but stay unconfirmed, and its texts are literal", async () => {
   const kiln = await kilnWith({ claims: [pots, full, { kind: 'log', ...fault, texts: ['slots.*(gone'] }] });
   await kiln.draft();
-  expect(kiln.profiles()[0]).toMatchObject({
+  expect(kiln.profiles().at(-1)).toMatchObject({
     draft: { model: 'm', confirmed: false },
     conditions: [{ id: 'kiln-full', logs: [/slots\.\*\(gone/mu], helps: [] }],
   });
   const values = await replayScrapes(kiln.profiles(), [page(0), page(1).replace('used 3', 'used 8')], 5_000);
   expect(values).toMatchObject({ 'call.rate': 4.2, 'kiln-full': 1 });
 });
+
+test.each([full, { kind: 'data', inMemory: false }])(
+  "a model's claim of the kind $kind waits for review",
+  async (claim) => {
+    expect(await (await kilnWith({ claims: [claim] })).draft()).toMatchObject({ confirmed: false });
+  },
+);
 
 test('each wrong or hostile claim is dropped, and the file is that of the conventions', async () => {
   const claims = [

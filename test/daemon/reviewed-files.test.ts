@@ -89,6 +89,14 @@ test('the last good commands outlive a restart, but not the deletion of their fi
   expect(start().commands.repairs).toEqual([]);
 });
 
+test('a folder of profiles that a review has emptied is no longer read, since it would hide all others', () => {
+  const { write, start } = agentFiles();
+  write('profiles: [own, drafts]');
+  const files = start();
+  write('profiles: [own]');
+  expect([files.refresh(), files.refresh(), files.config.profiles?.length]).toEqual([false, true, 1]);
+});
+
 test('roles, probes and the first commands apply once the configuration has settled, and other keys do not', () => {
   const { write, start, commandsFile } = agentFiles();
   write('');

@@ -50,7 +50,6 @@ import {
 } from './shared-conditions.ts';
 import { isStateless, losesNoDataOnScaleIn, restartsNoStore } from './stateless.ts';
 import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './trial-costs.ts';
-import { withoutDraftedCounts } from './unconfirmed.ts';
 import { hasWayBack, noReturnHasFailed } from './way-back.ts';
 
 /*
@@ -133,7 +132,7 @@ const restart: Row = {
   },
   trial: {
     ...everyTrial,
-    cheap: (given) => finishesLittleWork(withoutDraftedCounts(given)),
+    cheap: finishesLittleWork,
     'no-migration': isNotMigrating,
     'no-long-task': runsNoLongTask,
     dependencies: dependenciesAreUp,

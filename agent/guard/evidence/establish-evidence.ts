@@ -23,6 +23,7 @@ import type { ReplicaHistory } from '../replica-history.ts';
 import { rowOf } from './autonomy-table.ts';
 import type { Conditions, EvidenceCase } from './evidence-case.ts';
 import { journalFactsOf } from './journal-facts.ts';
+import { withoutDraftedCounts } from './unconfirmed.ts';
 import { undoneStatesOf } from './undone-changes.ts';
 
 interface EvidenceSources {
@@ -53,7 +54,7 @@ export function establishEvidence(
     const evidence = decision.verdict?.evidence;
     return trials || evidence?.kind !== 'trial' ? evidence : undefined;
   }
-  const observed = evidenceCaseOf(sources, plan, facts, nowMs);
+  const observed = withoutDraftedCounts(evidenceCaseOf(sources, plan, facts, nowMs));
   const row = rowOf(plan.kind, observed);
   if (row === undefined) return undefined;
   const given = { ...observed, checksOfReturn: () => checksOfReturn(row.kind) };

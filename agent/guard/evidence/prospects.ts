@@ -4,9 +4,10 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { slisBeside } from '../../analyze/slis/bad-work.ts';
+import { mayBeCountedBy, unconfirmedDrafts, whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
 import { replicasIn } from './evidence-case.ts';
-import { holdsNoData, type WorkloadMeasures } from './stateless.ts';
-import { whyDraftsMayProve, withoutDraftedCounts } from './unconfirmed.ts';
+import { holdsNoData, measuresOf, type WorkloadMeasures } from './stateless.ts';
+import { whyQueuesUnconfirmed, withoutDraftedCounts } from './unconfirmed.ts';
 
 /** A role that the owner has set permits a restart, but no earlier version on a volume of the workload's own. */
 function whyRoleForbids(kind: ProvableKind, id: string, scope: ServiceScope, requests: boolean): Statement | null {
@@ -19,9 +20,16 @@ function whyRoleForbids(kind: ProvableKind, id: string, scope: ServiceScope, req
 
 /** Why nothing but an unconfirmed draft may show this kind of fault, apart from a health check. */
 function whyOnlyDraftsMeasure(kind: ProvableKind, id: string, scope: ServiceScope): Statement | undefined {
-  const why = whyDraftsMayProve(scope, [{ kind: 'workload', id }]);
-  if (!why || kind === 'saturation') return why;
-  return slisServedBy(withoutDraftedCounts(scope), [id]).some(({ isTrusted }) => isTrusted) ? undefined : why;
+  const [{ monitor }, targets] = [scope, [{ kind: 'workload', id } as const]];
+  const byQueue = whyQueuesUnconfirmed(scope, targets);
+  if (byQueue && kind === 'saturation') return byQueue;
+  const independent = withoutDraftedCounts(scope);
+  if (slisServedBy(independent, [id]).some(({ isTrusted }) => isTrusted)) return undefined;
+  if (byQueue || measuresOf(id, independent).jobs) return byQueue;
+  const counting = unconfirmedDrafts(monitor).filter((draft) =>
+    slisServedBy(scope, [id]).some((sli) => mayBeCountedBy(monitor, [draft], sli)),
+  );
+  return whyMeasuresUnconfirmed(monitor, targets, counting);
 }
 
 /** What a workload lacks, whatever its fault, for the guard to prove a kind of evidence; null if nothing. */
@@ -35,12 +43,11 @@ function whyUnprovable(
   if (byRole || kind === 'crash') return byRole;
   const members = replicasIn(scope, id);
   const unconfirmed = whyOnlyDraftsMeasure(kind, id, scope);
-  if (unconfirmed && (kind === 'saturation' || members.every(({ ready }) => ready === null))) return unconfirmed;
-  if (requests || jobs) return null;
+  if (!unconfirmed && (requests || jobs)) return null;
   if (kind === 'hang' && members.every(({ ready }) => ready === null))
-    return templated(phrase('it has no health check, and its work is not counted'));
+    return unconfirmed ?? templated(phrase('it has no health check, and its work is not counted'));
   if (kind === 'saturation' && members.every(({ memoryLimitBytes }) => memoryLimitBytes === null))
-    return templated(phrase('it has no memory limit, and its demand is not measured'));
+    return unconfirmed ?? templated(phrase('it has no memory limit, and its demand is not measured'));
   return null;
 }
 

@@ -24,7 +24,7 @@ import {
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
-import { withoutDraftedCounts } from './unconfirmed.ts';
+import { whyQueuesUnconfirmed } from './unconfirmed.ts';
 
 export const isHarmMeasured: ConditionTest = (given) => {
   const { monitor, facts, workloadIds } = given;
@@ -66,16 +66,24 @@ export const restartsOneReplica: ConditionTest = (given) => {
     : met(phrase('it restarts one replica at a time'));
 };
 
-export const measuresAreConfirmed: ConditionTest = ({ facts: { unconfirmedMeasures: why } }) =>
+const unlessDrafted = (why: Statement | undefined): ConditionResult =>
   why ? { holds: false, why } : met(phrase('it rests on no drafted profile that awaits confirmation'));
 
-/** A trial needs only harm. If that shows without the unconfirmed drafts, they have permitted nothing. */
-export const harmIsConfirmed: ConditionTest = (given) => {
-  const isIndependent = given.facts.unconfirmedMeasures && isHarmMeasured(withoutDraftedCounts(given)).holds;
-  return measuresAreConfirmed(
-    isIndependent ? { ...given, facts: { ...given.facts, unconfirmedMeasures: undefined } } : given,
+/** The conditions see no SLI of an unconfirmed draft, so only a queue of one can have entered a proof. */
+export const measuresAreConfirmed: ConditionTest = (given) =>
+  unlessDrafted(
+    given.facts.unconfirmedMeasures &&
+      whyQueuesUnconfirmed(
+        given,
+        given.targets.map(({ entity }) => entity),
+      ),
   );
-};
+
+/** A trial needs only harm. If that shows without the unconfirmed drafts, they have permitted nothing. */
+export const harmIsConfirmed: ConditionTest = (given) =>
+  unlessDrafted(
+    given.facts.unconfirmedMeasures && !isHarmMeasured(given).holds ? given.facts.unconfirmedMeasures : undefined,
+  );
 
 /**
  * A proven repair that has failed on a workload counts until its rule's record is reset. An outcome of `error`, such as an

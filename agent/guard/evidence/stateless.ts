@@ -212,7 +212,9 @@ export function holdsNoData(
   countsRequests = measuresOf(id, scope).requests,
 ): ConditionResult {
   const workload = scope.topology.workloads.get(id);
-  const clues = { countsRequests: countsRequests && !areRequestsDrafted(scope.monitor, id) };
+  const clues = {
+    countsRequests: countsRequests && !areRequestsDrafted(scope.monitor, id, answersRequests(scope, id)),
+  };
   const judged = workload && judgeRole(workload, scope, clues);
   if (judged?.role === null)
     return (judged.doubt === 'work' ? unobserved : unmet)(

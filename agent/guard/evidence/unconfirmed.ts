@@ -7,14 +7,9 @@ import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
 import { isWorkLost } from '../../analyze/slis/bad-work.ts';
 import { readSli } from '../../analyze/slis/read-sli.ts';
-import {
-  countsOnlyWork,
-  mayBeCountedBy,
-  unconfirmedDrafts,
-  whyMeasuresUnconfirmed,
-} from '../../monitor/drafted-profiles.ts';
+import { mayBeCountedBy, unconfirmedDrafts, whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
-import { topologyOf } from '../../monitor/topology.ts';
+import { queuesReadBy, topologyOf } from '../../monitor/topology.ts';
 
 /** Why a plan's proof may rest on a model's draft alone. Failures confirm no rise in demand, so that of scaling always may. */
 export function whyPlanUnconfirmed(monitor: Monitor, { steps }: Plan, nowMs: number): Statement | undefined {
@@ -28,16 +23,27 @@ export function whyPlanUnconfirmed(monitor: Monitor, { steps }: Plan, nowMs: num
   return targets.every(fails) ? undefined : why;
 }
 
-/** A draft that only counts the work of others says nothing about these targets, as long as that work is not bad. */
-export function whyDraftsMayProve(scope: ServiceScope, targets: readonly EntityRef[]): Statement | undefined {
+/** A draft's count has shown no fault as long as that work is not bad. */
+function whyDraftsMayProve(scope: ServiceScope, targets: readonly EntityRef[]): Statement | undefined {
   const { monitor } = scope;
-  const telling = unconfirmedDrafts(monitor).filter(
-    (draft) =>
-      !countsOnlyWork(draft) ||
-      whyMeasuresUnconfirmed(monitor, targets, [draft], 'directly') ||
-      monitor.work.list().some((sli) => mayBeCountedBy(monitor, [draft], sli) && readSli(scope, sli).state === 'bad'),
+  const telling = unconfirmedDrafts(monitor).filter((draft) =>
+    monitor.work.list().some((sli) => mayBeCountedBy(monitor, [draft], sli) && readSli(scope, sli).state === 'bad'),
   );
-  return whyMeasuresUnconfirmed(monitor, targets, telling);
+  return whyMeasuresUnconfirmed(monitor, targets, telling) ?? whyQueuesUnconfirmed(scope, targets);
+}
+
+/** `init` declares the queues that a draft has found, and a declared queue does not say where it comes from. */
+export function whyQueuesUnconfirmed(
+  { monitor, topology }: ServiceScope,
+  targets: readonly EntityRef[],
+): Statement | undefined {
+  const readsQueue = (id: string) => queuesReadBy(topology, id).length > 0;
+  const consumers = targets.filter((target) => servicesBehind(topology, target).some(readsQueue));
+  return whyMeasuresUnconfirmed(
+    monitor,
+    consumers,
+    unconfirmedDrafts(monitor).filter(({ queues }) => queues),
+  );
 }
 
 function failsWithoutDrafts(scope: ServiceScope, workloadIds: readonly string[]): boolean {

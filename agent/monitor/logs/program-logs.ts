@@ -1,4 +1,4 @@
-import type { Profile } from '../../../config/profile.ts';
+import { type Profile, profileInForce } from '../../../config/profile.ts';
 import type { ProfileCondition } from '../../../config/profile-conditions.ts';
 import { joinedPatterns, matchesAny } from '../../../config/profile-recognition.ts';
 import { hasSameItems } from '../../../model/collections/same-data.ts';
@@ -88,7 +88,8 @@ export class ProgramLogs {
   }
 
   /** What was found with a profile that is still listed is kept, and counts for its new version. */
-  replaceProfiles(profiles: readonly Profile[]): void {
+  replaceProfiles(given: readonly Profile[]): void {
+    const profiles = given.map((profile) => profileInForce(profile));
     if (hasSameItems(profiles, this.profiles)) return;
     this.profiles = profiles;
     this.rules.clear();

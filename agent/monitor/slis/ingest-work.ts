@@ -40,6 +40,7 @@ export function ingestWork(
     isTrusted: !isPushed && (!isLogSli(measure) || isLogTrusted(monitor, workloadId, measure.name)),
     ...(measure.cannotConfirm && { cannotConfirm: true }),
     ...(measure.isCommand && { isCommand: true }),
+    ...(measure.draft && { draft: measure.draft }),
     ...(measure.warning && { warning: measure.warning }),
   };
   if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;

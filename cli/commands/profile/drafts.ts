@@ -115,7 +115,9 @@ export function draftText(
     modelFailure ? t`Drafted by convention alone: ${modelFailure}` : [],
     tokens > 0 ? t`The model used ${tokens} tokens.` : [],
     file === null ? t`No claim holds, so no profile is written.` : [],
-    confirmed ? [] : t`Check the model's claims with homeostat review. Until then, no unattended repair rests on them.`,
+    confirmed
+      ? []
+      : t`Check the model's claims with homeostat review. Until then, this profile only counts work, and no unattended repair rests on it.`,
   ].flat();
   const head = wrapped('', t`Profile ${name}, for ${workloads.join(', ')}`);
   return [...head, ...rows, ...notes.flatMap((note) => wrapped('  ', note))].join('\n');

@@ -1,10 +1,8 @@
 import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { Config } from '../../../config/config.ts';
-import { parseDocumentWithSchema } from '../../../config/document.ts';
 import { deleteInYaml, setInYaml } from '../../../config/edit-yaml.ts';
-import { profileSchema } from '../../../config/profile.ts';
-import { profileFilesIn } from '../../../config/profile-files.ts';
+import { parseProfile, profileFilesIn } from '../../../config/profile-files.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError, exitCodes } from '../../io.ts';
 import { localPersonId } from '../../local-person.ts';
@@ -26,8 +24,8 @@ export interface ProfileItem {
 }
 
 /** @throws CliError */
-function parseProfile(text: string, file: string) {
-  const parsed = parseDocumentWithSchema(text, file, { schema: profileSchema, prefix: 'PROFILE' });
+function validProfile(text: string, file: string) {
+  const parsed = parseProfile(text, file);
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   return parsed.value;
 }
@@ -38,7 +36,7 @@ export const listDraftedProfiles = ({ profiles = [] }: Config): ProfileItem[] =>
     .sort()
     .flatMap((file) => {
       const text = readUserFile(file);
-      const { draft } = parseProfile(text, file);
+      const { draft } = validProfile(text, file);
       if (draft === undefined) return [];
       const [name, state] = [`profile:${basename(dirname(file))}`, draft.confirmed ? 'accepted' : 'draft'] as const;
       return { kind: 'profile', name, state, workloads: draft.workloads, file, text };
@@ -47,7 +45,7 @@ export const listDraftedProfiles = ({ profiles = [] }: Config): ProfileItem[] =>
 /** Replaces the text that was shown. It returns false, and writes nothing, if the file has changed since. */
 export function replaceProfile({ file, text: shown }: ProfileItem, text: string): boolean {
   if (!existsSync(file) || readUserFile(file) !== shown) return false;
-  parseProfile(text, file);
+  validProfile(text, file);
   replaceFile(file, text);
   return true;
 }

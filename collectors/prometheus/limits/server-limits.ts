@@ -10,7 +10,7 @@ import { rateLimitedPrometheusRequest } from '../query.ts';
 import { resourceMetricsOf, type SeriesSteps, type UsageRow } from '../resources/usage-rows.ts';
 import { labelSelectorToPromqlMatchers } from '../rules.ts';
 import type { SeriesEntityLookups } from '../series-entities.ts';
-import { type PrometheusSource, profilesOf } from '../source.ts';
+import { confirmedProfilesOf, type PrometheusSource } from '../source.ts';
 import { type FoundLimit, keyOfLimit } from './found-limit.ts';
 import { LimitRows, seriesPerLimitMax } from './limit-rows.ts';
 import { limitsByName } from './limits-by-name.ts';
@@ -146,8 +146,10 @@ function unknownLimits(source: PrometheusSource, ofRules: readonly FoundLimit[])
   const declared = new Set(
     [...resources.map(({ used }) => used), ...queues.map(({ depth }) => depth)].flatMap(metricsIn),
   );
-  const pairs = limitsByName(allMetricsOf(source), profilesOf(source)).filter(({ value }) => !declared.has(value));
-  const predicted = resourceMetricsOf(profilesOf(source)).union(
+  const pairs = limitsByName(allMetricsOf(source), confirmedProfilesOf(source)).filter(
+    ({ value }) => !declared.has(value),
+  );
+  const predicted = resourceMetricsOf(confirmedProfilesOf(source)).union(
     new Set(pairs.flatMap(({ value, limit }) => [value, limit])),
   );
   const judged = declared.union(new Set(metricCatalogOf(source)));

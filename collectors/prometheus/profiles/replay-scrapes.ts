@@ -15,7 +15,8 @@ export async function replayScrapes(
   const reader = new ScrapeParser({ wanted: () => true, targetLabels: labels, budget: { leftBytes: 2 ** 28 } });
   const seriesAt = scrapedProfileSeries([{ labels, reader, failure: null }]);
   const snapshot = buildPrometheusSnapshot(new Map([['up', seriesAt(0).scrapes]]));
-  const sampler = new ProfileSampler(profiles);
+  // A draft is replayed as it will work once it is confirmed.
+  const sampler = new ProfileSampler({ profiles: profiles.map(({ draft: _, ...profile }) => profile) });
   let values: Record<string, number> = {};
   for (const [index, text] of scrapes.entries()) {
     reader.begin();

@@ -1,4 +1,3 @@
-import type { Profile } from '../../../config/profile.ts';
 import { idNamed } from '../../../model/cluster/entity-alias.ts';
 import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
@@ -15,6 +14,7 @@ import type { DeclaredQueue } from '../queues/declared-queue.ts';
 import type { PrometheusLabels } from '../series.ts';
 import { podIdOf, scrapeTargetEntityOf } from '../series-entities.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
+import { confirmedProfilesOf, type PrometheusSource, profilesOf } from '../source.ts';
 import { scrapeTargetKey } from '../targets.ts';
 import { CallGraph, withCallersView } from './call-graph.ts';
 import { readCalls } from './measured-calls.ts';
@@ -55,7 +55,7 @@ const podsByName = memoizeWeak(({ part }: PrometheusSnapshot) =>
 
 /** Turns exporters' series into the agent's metrics, as the profiles say. */
 export class ProfileSampler {
-  readonly #profiles: readonly Profile[];
+  readonly #source: Pick<PrometheusSource, 'profiles'>;
   readonly #queues: readonly DeclaredQueue[];
   readonly #targets = new Map<string, { owner: SeriesOwner; atMs: number }>();
   /** The workloads that have answered requests, with the jobs and metrics that showed it. */
@@ -64,16 +64,16 @@ export class ProfileSampler {
   readonly #health = new TargetHealth();
   readonly #graph = new CallGraph();
 
-  constructor(profiles: readonly Profile[], queues: readonly DeclaredQueue[] = []) {
-    this.#profiles = profiles;
-    this.#queues = queues;
+  constructor(source: Pick<PrometheusSource, 'profiles' | 'queues'>) {
+    this.#source = source;
+    this.#queues = source.queues ?? [];
   }
 
   async sample(series: ProfileSeries, snapshot: PrometheusSnapshot): Promise<ProfileSamples> {
     if (series.scrapes.length === 0) return { samples: [], conditions: [], edges: [], work: [], failures: [] };
     forgetBefore(this.#targets, series.atMs - departedMs);
     for (const kept of [this.#serving, this.#counters]) forgetBefore(kept, series.atMs - hourMs);
-    const poll = this.pollOf(series, snapshot);
+    const poll = this.pollOf(series, snapshot, confirmedProfilesOf(this.#source));
     const counted = await chooseRequests(poll, 'counters');
     const served = this.#callSamples(poll, series, counted);
     const calls = await readCalls(poll);
@@ -91,15 +91,15 @@ export class ProfileSampler {
     return { samples, work, conditions, edges: this.#graph.edges, failures: unreadMetrics(poll) };
   }
 
-  pollOf(series: ProfileSeries, snapshot: PrometheusSnapshot): ProfilePoll {
-    const readOf = seriesReadsOf(this.#profiles);
+  pollOf(series: ProfileSeries, snapshot: PrometheusSnapshot, profiles = profilesOf(this.#source)): ProfilePoll {
+    const readOf = seriesReadsOf(profiles);
     const reads = withoutTargetLabels(
       series.names.flatMap((name) => readOf(name) ?? []),
       series.scrapes,
     );
     return {
       atMs: series.atMs,
-      profiles: this.#profiles,
+      profiles,
       reads,
       ...cachedRows(series, reads),
       ownerOf: this.#ownerFinder(series, snapshot),
@@ -143,7 +143,8 @@ export class ProfileSampler {
     // A restarted process has no labelled series until its first request. That is a rate of 0 if it answers scrapes.
     const targets = Map.groupBy(scrapes, ({ labels }) => poll.ownerOf(labels)?.workloadId);
     for (const [id, served] of this.#serving) {
-      if (byWorkload.has(id)) continue;
+      // What a rejected draft has counted has not stopped.
+      if (byWorkload.has(id) || served.reads.some(({ profile }) => !poll.profiles.includes(profile))) continue;
       const own = targets.get(id)?.filter(({ labels }) => served.jobs.has(labels.job)) ?? [];
       if (own.length > 0) served.atMs = atMs;
       // A separate exporter without series has lost its program, which says nothing about the traffic.

@@ -12,7 +12,13 @@ import { evaluatePromql, runPrometheusQueries, runPromqlInstantQuery, runPromqlR
 import { type MetricQuery, queriesForMetric } from '../selectors.ts';
 import type { PrometheusSeries } from '../series.ts';
 import type { PrometheusSnapshot } from '../snapshot.ts';
-import { coarseStepMsOf, type PrometheusResult, type PrometheusSource, profilesOf } from '../source.ts';
+import {
+  coarseStepMsOf,
+  confirmedProfilesOf,
+  type PrometheusResult,
+  type PrometheusSource,
+  profilesOf,
+} from '../source.ts';
 import { pastReadings, readingsAt, type StepTimes } from './readings.ts';
 import {
   hostOomKills,
@@ -111,7 +117,7 @@ export class ServerResources {
 
   async #rows({ names, part }: Known, request: Request): Promise<UsageRow[]> {
     const source = this.#source;
-    const profiles = profilesOf(source);
+    const profiles = confirmedProfilesOf(source);
     const catalog = resourceCatalogOf(source);
     const present = profiles
       .flatMap(({ resources }) => resources)

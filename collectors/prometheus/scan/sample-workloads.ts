@@ -46,7 +46,7 @@ export async function sampleServer(
   if (inventory.found === null) return { samples: [], failures: [] };
   const { scrapes } = inventory.found;
   const series = new QueriedProfileSeries(source).poll(scrapes, signal, []);
-  const { ownerOf } = new ProfileSampler([]).pollOf(series, inventory.found);
+  const { ownerOf } = new ProfileSampler({ profiles: [] }).pollOf(series, inventory.found);
   const endS = Math.floor(clock.nowMs() / 1_000);
   const range = { start: `${endS - history.spanMs / 1_000}`, end: `${endS}`, step: `${history.stepMs / 1_000}` };
   const targets: Target[] = [];

@@ -14,7 +14,7 @@ import { queryPrometheusInventory } from '../server-reader.ts';
 import { queriedCounters } from '../slis/counter-source.ts';
 import { MetricSlis } from '../slis/metric-slis.ts';
 import { surveyedSlisOf } from '../slis/survey.ts';
-import { type PrometheusSource, profilesOf } from '../source.ts';
+import type { PrometheusSource } from '../source.ts';
 import { findGoals } from './find-goals.ts';
 import { findQueues } from './find-queues.ts';
 import { findRequests } from './find-requests.ts';
@@ -38,7 +38,7 @@ export async function scanPrometheus(
   if (snapshot === null) return { conditions: [], notes: [t`${source.server.url} has not scraped any target yet.`] };
   const failures: HttpFailure[] = [];
   const series = new QueriedProfileSeries(source).poll(snapshot.scrapes, signal, failures);
-  const poll = new ProfileSampler(profilesOf(source)).pollOf(series, snapshot);
+  const poll = new ProfileSampler(source).pollOf(series, snapshot);
   const names = (await listMetricNames(source, signal)) ?? metricCatalogOf(source);
   const reader = { source, signal, poll, names, failures };
   const finishing = (await readWork(poll, [])).filter(({ name, isRemote }) => name === 'work.completed' || isRemote);

@@ -35,6 +35,7 @@ export class MetricSlis {
   readonly #leftOut = new Map<RuleReader, string[]>();
   #names: readonly string[] | null = null;
   #typedNames: readonly string[] = [];
+  #profiles: ProfilePoll['profiles'] = [];
   #beganAtMs: number | undefined;
 
   constructor({ queues = [], metricSlis = [] }: SliSettings) {
@@ -89,6 +90,11 @@ export class MetricSlis {
   }
 
   #refresh({ poll, counters: { names }, types }: SliPoll): void {
+    if (!hasSameItems(poll.profiles, this.#profiles)) {
+      // A review has changed which rule is the best.
+      for (const kept of [this.#candidates, this.#chosen]) kept.clear();
+      [this.#profiles, this.#names, this.#beganAtMs] = [poll.profiles, null, undefined];
+    }
     for (const [id, readers] of this.#chosen) {
       for (const [reader, atMs] of readers) if (poll.atMs - atMs > hourMs) readers.delete(reader);
       if (readers.size === 0) this.#chosen.delete(id);
@@ -124,7 +130,9 @@ export class MetricSlis {
           ([{ rule: other }]) => other.name === rule.name || (!isDeclared && repeats(rule, other)),
         );
         // A release may rename its metrics.
-        if (rule.origin !== 'owner' && rivals.some(([, seenAtMs]) => atMs - seenAtMs < retryMsMax.unused)) continue;
+        const stays = ([rival, seenAtMs]: [RuleReader, number]) =>
+          atMs - seenAtMs < retryMsMax.unused && (rule.yields || !rival.rule.yields);
+        if (rule.origin !== 'owner' && rivals.some(stays)) continue;
         for (const [rival] of rivals) readers.delete(rival);
         const isFull = readers.size >= budget.perWorkload || (!inUse.has(reader) && inUse.size >= budget.rules);
         if (isFull && !isDeclared) {

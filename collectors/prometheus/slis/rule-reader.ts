@@ -147,7 +147,8 @@ export class RuleReader {
       evidence.noteCounts(reports, atMs);
       // The names and labels of a counter that has never shown a success may have been misread.
       if (this.#rule.origin === 'convention' && (!evidence.hasSucceeded || evidence.isClient)) return [];
-      const measure = evidence.measureOf(this.#rule, atMs);
+      const { draft } = this.#rule;
+      const measure = { ...evidence.measureOf(this.#rule, atMs), ...(draft && { draft }) };
       return reports.map((report) => ({ ...report, measure }));
     });
   }

@@ -1,5 +1,7 @@
 import {
+  confirmedAmong,
   isNotWork,
+  isUnconfirmed,
   type LabelMatch,
   matchesAnyLabel,
   type Profile,
@@ -38,6 +40,10 @@ export interface SliRule {
   /** Rules with the same slot count the same work, so a workload takes only the first. */
   readonly slot: string;
   readonly metrics: readonly string[];
+  /** The drafted profile that it comes from. */
+  readonly draft?: string;
+  /** No repair rests on the rule of an unconfirmed draft, so it never keeps the place of one on which a repair may. */
+  readonly yields?: boolean;
   /** The labels that it reads, beside those of the target. */
   readonly labels: readonly string[];
   readonly ignore: readonly LabelMatch[];
@@ -71,11 +77,14 @@ export function sliRulesFor(
   { profiles, reads }: { readonly profiles: readonly Profile[]; readonly reads: readonly SeriesRead[] },
   declared: readonly MetricSli[],
 ): SliRule[] {
-  const ofProfiles = profiles.flatMap((profile) => {
+  const rulesOf = (profile: Profile): SliRule[] => {
     const own = reads.filter((read) => read.profile === profile && !isPlatformMetric(read.metric));
     const listed = profile.slis.flatMap((sli) => listedRule(profile, sli, names));
-    return [...listed, ...requestRules(profile, own), ...taskRules(profile, own)];
-  });
+    const rules = [...listed, ...requestRules(profile, own), ...taskRules(profile, own)];
+    return profile.draft
+      ? rules.map((rule) => ({ ...rule, draft: profile.name, yields: isUnconfirmed(profile) }))
+      : rules;
+  };
   const ignore = profiles.flatMap((profile) => (profile.generic && profile.requests ? profile.ignore : []));
   // A draft takes no SLI away by reading its counter for something else.
   const profiled = new Set(reads.flatMap(({ metric, profile }) => (profile.draft ? [] : metric)));
@@ -91,7 +100,11 @@ export function sliRulesFor(
     .map((name) => conventionalRule(name, pairOf.get(name), siblingsOf(name), [...ignore, livenessCalls]));
   const isDeclared = (name: string) => declared.some(({ metric }) => metric === name);
   const rankOf = ({ name }: SliRule) => 4 * +isDeclared(name) + 2 * +namesWork(name) + +name.endsWith('_total');
-  const found = [...ofProfiles, ...conventional.sort((a, b) => rankOf(b) - rankOf(a))];
+  const found = [
+    ...confirmedAmong(profiles).flatMap(rulesOf),
+    ...conventional.sort((a, b) => rankOf(b) - rankOf(a)),
+    ...profiles.filter(isUnconfirmed).flatMap(rulesOf),
+  ];
   const isKnown = ({ metric, label, failures, unit }: MetricSli) =>
     (label ?? failures) === undefined &&
     found.some((rule) => rule.name === metric && (unit ?? rule.unit) === rule.unit);

@@ -13,7 +13,7 @@ type CheckedClaim = { readonly kind: string; readonly claim: string; readonly by
 
 export interface ProfileDraft extends Pick<SampledProgram, 'name' | 'workloads'> {
   readonly claims: readonly CheckedClaim[];
-  /** False if it measures something on a model's word alone. */
+  /** False if it says something on a model's word alone. */
   readonly confirmed: boolean;
   readonly tokens: number;
   readonly modelFailure: string | null;
@@ -45,7 +45,7 @@ export async function draftProfile(program: SampledProgram, llm: DraftingLlm | n
     claims.push({ kind: claim.kind, claim: claimText(claim), by, ...check });
     if (!check.kept) continue;
     accepted.set(slotOf(claim, program), claim);
-    if (by === 'model' && metricUsesOf(claim).length > 0 && !check.confirmedBy) confirmed = false;
+    if (by === 'model' && !check.confirmedBy) confirmed = false;
   }
   const model = claims.some(({ by, kept }) => kept && by === 'model') && answer?.model;
   const document = profileDocument(program, [...accepted.values()], { ...(model && { model }), confirmed });

@@ -20,8 +20,8 @@ export const reviewTexts = {
     '{0}은(는) 프로브하지 않습니다. GET 요청으로 바뀌는 것이 없다면 homeostat review 명령으로 수락하거나 {1}을(를) 쓰세요.',
   'To probe what users request of {0}, run homeostat review, or use {1}.':
     '사용자가 {0}에 요청하는 경로를 프로브하려면 homeostat review 명령을 실행하거나 {1}을(를) 쓰세요.',
-  "Check the model's claims with homeostat review. Until then, no unattended repair rests on them.":
-    'homeostat review 명령으로 모델의 주장을 확인하세요. 그때까지 무인 복구는 이 주장에 근거하지 않습니다.',
+  "Check the model's claims with homeostat review. Until then, this profile only counts work, and no unattended repair rests on it.":
+    '모델의 주장을 homeostat review로 확인하세요. 그 전까지 이 프로필은 작업 수만 세며, 무인 복구의 근거가 되지 않습니다.',
   'It asks first, because it may delete something. Only a review in a terminal can change that.':
     '무언가를 삭제할 수 있으므로 먼저 승인을 요청합니다. 터미널에서 검토할 때만 바꿀 수 있습니다.',
   'It asks first, because its draft does not advise otherwise.':

@@ -7,7 +7,6 @@ import {
   parseQueryResult,
 } from '../../../collectors/prometheus/series.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
-import { builtInProfiles } from '../../../config/profile-files.ts';
 
 /** Three scrape targets of one job. */
 const scrapes = ['a:80', 'b:80', 'c:80'].map((instance) => ({ labels: { job: 'api', instance }, atMs: 0, value: 1 }));
@@ -42,7 +41,7 @@ async function latencySamples(answers: Readonly<Record<string, readonly Promethe
   );
   const read = async ({ metric }: SeriesRead) => rows.filter(({ name }) => name === metric);
   const series = { atMs: 0, scrapes, names: rows.map(({ name }) => name), read };
-  const { samples } = await new ProfileSampler(builtInProfiles()).sample(series, seen);
+  const { samples } = await new ProfileSampler({}).sample(series, seen);
   return samples
     .filter(({ name }) => name.startsWith('work.'))
     .map(({ entity, name, attributes, value }) => [

@@ -6,7 +6,6 @@ import { scrapedCounters } from '../../../collectors/prometheus/slis/counter-sou
 import { MetricSlis } from '../../../collectors/prometheus/slis/metric-slis.ts';
 import type { SliReport } from '../../../collectors/prometheus/slis/rule-reader.ts';
 import { buildPrometheusSnapshot } from '../../../collectors/prometheus/snapshot.ts';
-import { builtInProfiles } from '../../../config/profile-files.ts';
 import type { MetricSli } from '../../../model/telemetry/metric-sli.ts';
 
 /** Reads one response after the other for each workload, 15 s apart and without a network. Returns the last reports. */
@@ -21,7 +20,7 @@ export async function scrapeSlis(
     return { labels, reader, texts, failure: null };
   });
   const seriesAt = scrapedProfileSeries(targets);
-  const [sampler, slis] = [new ProfileSampler(builtInProfiles()), new MetricSlis({ metricSlis })];
+  const [sampler, slis] = [new ProfileSampler({}), new MetricSlis({ metricSlis })];
   let reports: SliReport[] = [];
   for (const round of targets[0]?.texts.keys() ?? []) {
     const atMs = 1e12 + 15_000 * round;
