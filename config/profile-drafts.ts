@@ -8,20 +8,25 @@ import { parseProfile, profilesInOrder } from './profile-files.ts';
  * removes it while the agent runs. An unchanged answer is the same object.
  */
 export function followDrafts(profiles: readonly Profile[]): () => readonly Profile[] {
-  const lastRead = new Map<Profile, { readonly text: string; readonly profile: Profile }>();
+  const textOf = ({ file }: Profile) => {
+    const read = readTextOrProblem(file);
+    return read.ok ? read.text : null;
+  };
+  const drafts = profiles.filter(({ draft }) => draft);
+  const lastRead = new Map(drafts.map((profile) => [profile, { text: textOf(profile), profile }]));
   function present(first: Profile): Profile | [] {
-    const [last, read] = [lastRead.get(first), readTextOrProblem(first.file)];
-    if (!read.ok) return [];
-    if (read.text === last?.text) return last.profile;
-    const parsed = parseProfile(read.text, first.file);
+    const last = lastRead.get(first);
+    if (last === undefined) return first;
+    const text = textOf(first);
+    if (text === null) return [];
+    const parsed = text === last.text ? null : parseProfile(text, first.file);
     // A file that is being edited may be invalid for a moment.
-    const profile = parsed.ok ? { ...parsed.value, name: first.name, file: first.file } : (last?.profile ?? first);
-    lastRead.set(first, { text: read.text, profile });
-    return profile;
+    if (parsed?.ok) Object.assign(last, { text, profile: { ...parsed.value, name: first.name, file: first.file } });
+    return last.profile;
   }
   let before = profiles;
   return () => {
-    const now = profilesInOrder(profiles.flatMap((one) => (one.draft ? present(one) : one)));
+    const now = profilesInOrder(profiles.flatMap(present));
     if (!hasSameItems(now, before)) before = now;
     return before;
   };
