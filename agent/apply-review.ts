@@ -25,7 +25,7 @@ export function applyReview(agent: AgentState, options: ReviewedOptions): void {
   applyReviewedOptions(agent.monitor, agent.options);
 }
 
-/** Journals each acceptance of a command, and its end, once. */
+/** Journals each acceptance of a command, a role, a path or a profile, and its end, once. */
 export function journalAcceptances(
   { knowledge }: AgentState,
   log: StepLog,
@@ -36,12 +36,24 @@ export function journalAcceptances(
   for (const text of accepted) if (known.get(text.name) !== text.hash) log.note(acceptanceOf(text, nowMs));
   for (const [name, hash] of known) {
     if (accepted.some((text) => text.name === name)) continue;
-    const why = templated(phrase('the command {0} is no longer accepted'), name);
-    log.note({ ...createControlRecord('command-withdrawn', nowMs, why), command: { name, hash } });
+    // The name of a command has no colon.
+    const record = name.includes(':')
+      ? createControlRecord('setting-withdrawn', nowMs, templated(phrase('{0} is no longer as it was accepted'), name))
+      : createControlRecord(
+          'command-withdrawn',
+          nowMs,
+          templated(phrase('the command {0} is no longer accepted'), name),
+        );
+    log.note({ ...record, command: { name, hash } });
   }
 }
 
 function acceptanceOf({ name, hash, by, at, workload, text }: AcceptedText, nowMs: number) {
-  const why = templated(phrase('{0} accepted the command {1} for {2} at {3}: {4}'), by, name, workload, at, text);
-  return { ...createControlRecord('command-accepted', nowMs, why), command: { name, hash } };
+  const why = workload
+    ? templated(phrase('{0} accepted the command {1} for {2} at {3}: {4}'), by, name, workload, at, text)
+    : templated(phrase('{0} accepted {1} at {2}: {3}'), by, name, at, text);
+  return {
+    ...createControlRecord(workload ? 'command-accepted' : 'setting-accepted', nowMs, why),
+    command: { name, hash },
+  };
 }

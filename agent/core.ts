@@ -88,8 +88,8 @@ export type CoreInput =
   | { readonly type: 'accepted-commands'; readonly accepted: readonly AcceptedText[] }
   | PolicyReload;
 
-/** An accepted entry of `commands.yaml`. Its `text` is for display, without secrets. */
-export type AcceptedText = Readonly<Record<'name' | 'workload' | 'text' | 'hash' | 'by' | 'at', string>>;
+/** What the owner has accepted in a review. Its `text` is for display, without secrets. Only a command has a `workload`. */
+export type AcceptedText = Readonly<Record<'name' | 'text' | 'hash' | 'by' | 'at', string> & { workload?: string }>;
 
 /** The result of reading the policy file. With a `problem`, `policy` is the last valid one and `mode` is lowered. */
 export interface PolicyReload extends Pick<ControlRecord, 'rejectedFile'> {

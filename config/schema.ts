@@ -3,6 +3,7 @@ import { workloadRoles } from '../model/cluster/membership.ts';
 import { phrase } from '../model/messages/language.ts';
 import { causesSchema } from './causes.ts';
 import { clusterSelectorSchema } from './cluster-selector.ts';
+import { repairFields } from './commands/schema.ts';
 import { customActionsSchema } from './custom-actions.ts';
 import { type IntegrationKind, integrationsSchema } from './integrations.ts';
 import { budgetSchema, defaultBudgets } from './llm-budgets.ts';
@@ -252,6 +253,10 @@ const serviceSettings = {
     .record(z.string().min(1), z.enum(workloadRoles))
     .optional()
     .describe('the role of each workload, such as `{ web: worker, db: storage }`; `worker` and `gateway` hold no data'),
+  accepted: z
+    .record(z.string().min(1), repairFields.shape.accepted.unwrap())
+    .optional()
+    .describe('who accepted each role, path and profile, and when; `homeostat review` writes it'),
   dependencies: z
     .record(z.string().min(1), z.array(z.string().min(1)))
     .optional()

@@ -371,7 +371,6 @@ export class Leadership {
       { ...this.#shellOptions(), onRow },
     );
     this.#shell = shell;
-    this.#applyReview(shell);
     if (!this.#options.shadows) this.#options.trouble.resolveInherited();
     this.#cleanups.push(() => shell.halt());
     this.#outage.setProblem(null);
@@ -382,6 +381,8 @@ export class Leadership {
     );
     logger.info('acquired the lease; now active');
     shell.start();
+    // A shell that has not started drops its inputs.
+    this.#applyReview(shell);
     if (reload !== null) shell.push(reload);
     this.#stopBot = this.#startBot();
   }

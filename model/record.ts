@@ -69,6 +69,8 @@ export interface ControlRecord {
     | 'looked'
     | 'command-accepted'
     | 'command-withdrawn'
+    | 'setting-accepted'
+    | 'setting-withdrawn'
     | 'fact-kept'
     | 'logins-counted'
     | 'snapshot-taken';
@@ -78,7 +80,7 @@ export interface ControlRecord {
   readonly incidentId: IncidentId | null;
   readonly mode: AgentMode | null;
   readonly untilMs: number | null;
-  /** The entry of `commands.yaml`, and the hash to which its acceptance is bound. */
+  /** The name of the command, role, path or profile, and the hash to which its acceptance is bound. */
   readonly command?: { readonly name: string; readonly hash: string };
   /** How far the clock was stepped; negative if it was set back. */
   readonly stepMs?: number;

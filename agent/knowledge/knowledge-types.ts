@@ -97,7 +97,7 @@ export interface Knowledge
   readonly controls: ControlRecord[];
   /** The last record of each fact that the guard keeps, by `keptFactKey`, oldest first. */
   readonly keptFacts: Map<string, ControlRecord>;
-  /** The hash of each entry of `commands.yaml` whose acceptance is journaled, by name. */
+  /** The hash of each command, role, path and profile whose acceptance is journaled, by name. */
   readonly acceptedCommands: Map<string, string>;
   /** Counts of failed and accepted logins, for about the last month. */
   readonly logins: ControlRecord[];

@@ -267,7 +267,7 @@ function applyControl(knowledge: Knowledge, record: ControlRecord): void {
     return;
   }
   if (record.command !== undefined) {
-    if (record.event === 'command-accepted') knowledge.acceptedCommands.set(record.command.name, record.command.hash);
+    if (record.event.endsWith('-accepted')) knowledge.acceptedCommands.set(record.command.name, record.command.hash);
     else knowledge.acceptedCommands.delete(record.command.name);
     return;
   }

@@ -5,6 +5,7 @@ import { listCommands } from '../../config/commands/acceptance.ts';
 import type { Config } from '../../config/config.ts';
 import { commandTextOf } from '../../config/custom-action-definitions.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
+import { signedSettingsOf } from '../../config/reviewed-texts.ts';
 import { probesIn, sliSettingsOf } from '../../config/sli.ts';
 import { withRepairPlaybooks } from '../agent-files.ts';
 import type { DaemonOptions } from '../daemon-options.ts';
@@ -43,11 +44,9 @@ export function reviewReloadOf(
 ): ReviewReload {
   const sources = { ...opened, roles: withProbeRole(opened.roles, probesIn(config.slis)) };
   const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), sources);
-  return {
-    options: { ...options, waitingCommands: waiting },
-    accepted: listCommands(commands).flatMap((listed) => {
-      const { name, workload, accepted } = listed.entry;
-      return accepted ? { ...accepted, name, workload, text: commandTextOf(listed.entry) } : [];
-    }),
-  };
+  const ofCommands = listCommands(commands).flatMap(({ entry }) => {
+    const { name, workload, accepted } = entry;
+    return accepted ? { ...accepted, name, workload, text: commandTextOf(entry) } : [];
+  });
+  return { options: { ...options, waitingCommands: waiting }, accepted: [...ofCommands, ...signedSettingsOf(config)] };
 }

@@ -102,18 +102,15 @@ export class ReviewedFiles {
   }
 }
 
+const reviewedKeys = new Set(['commands', 'roles', 'guessedRoles', 'profiles', 'accepted']);
+
 /** The collectors have read the other entries of `slis` at the start, so only its probes change. */
-function withReviewedKeys(running: Config, found: Config): Config {
-  const { commands: _, roles: __, guessedRoles: ___, profiles: ____, slis: before = [], ...rest } = running;
-  const { commands, roles, guessedRoles, profiles, slis: now = [] } = found;
+function withReviewedKeys({ slis: before = [], ...running }: Config, { slis: now = [], ...found }: Config): Config {
   const others = (entries: readonly SliEntry[]) => entries.filter(({ probe }) => probe === undefined);
   const slis = isSameData(others(before), others(now)) ? now : [...others(before), ...now.filter(({ probe }) => probe)];
-  return {
-    ...rest,
-    ...(commands && { commands }),
-    ...(roles && { roles }),
-    ...(guessedRoles && { guessedRoles }),
-    ...(profiles && { profiles }),
-    ...(slis.length > 0 && { slis }),
-  };
+  const keys = [
+    ...Object.entries(running).filter(([key]) => !reviewedKeys.has(key)),
+    ...Object.entries(found).filter(([key]) => reviewedKeys.has(key)),
+  ];
+  return { ...(Object.fromEntries(keys) as typeof running), ...(slis.length > 0 && { slis }) };
 }

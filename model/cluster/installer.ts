@@ -12,6 +12,8 @@ export interface InstallRequest {
   readonly file: string;
   readonly configText: string;
   readonly policyText: string;
+  /** The keys of the configuration that only the review writes. */
+  readonly records: Readonly<Record<string, object | undefined>>;
   /** By name. */
   readonly profileTexts: Readonly<Record<string, string>>;
   readonly writeNamespaces: readonly string[];

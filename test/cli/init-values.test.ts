@@ -85,12 +85,13 @@ test('the review writes the values, keeps the owner’s entries there, and never
   addDrafts(join(folder, 'out/homeostat.yaml'), commandsSchema.parse({ repairs }));
   const review = (flags: string) => run(`review --config out/homeostat.yaml ${flags}`);
   expect((await review('--accept cool far')).stdout).toMatch(/blog\/web need the permission pods\/exec.*helm upgrade/s);
-  await review('--revoke cool');
+  await review('--revoke cool --role shop/web=worker');
   expect(read()).toContain('# Mine.');
   expect(parse(read())).toMatchObject({
     writeNamespaces: ['shop'],
     execNamespaces: ['shop'],
     commands: { repairs: [{ declined: true }, { accepted: {} }, { name: 'own' }] },
     commandRules: [{ id: 'command-far' }],
+    config: { accepted: { 'role:shop/web': { by: expect.any(String) } } },
   });
 });

@@ -10,6 +10,8 @@ import { initCommand } from '../../cli/commands/init/init.ts';
 import { addDrafts } from '../../cli/commands/review/commands-file.ts';
 import { localPersonId } from '../../cli/local-person.ts';
 import { commandsSchema } from '../../config/commands/schema.ts';
+import { parseConfig } from '../../config/config.ts';
+import { signedSettingsOf } from '../../config/reviewed-texts.ts';
 import { entry, kilnWith } from './review-fixture.ts';
 
 const [fire, slots] = [entry('fire', 'fire'), entry('slots', 'slots')];
@@ -190,7 +192,9 @@ describe('review by flags', () => {
     const kiln = await kilnWith({ config: `${roles}\n\n# notify:` });
     expect(await kiln.waiting()).toEqual(['role:kiln']);
     await kiln.run('review --role kiln=worker');
-    expect(kiln.read('homeostat.yaml')).toMatch(/\nroles:( \{ |\n {2})kiln: worker( \})?\n\n# notify:\n$/);
+    expect(kiln.read('homeostat.yaml').replace(/^accepted:.*\n( {2}.*\n)*/m, '')).toMatch(
+      /\nroles:( \{ |\n {2})kiln: worker( \})?\n\n# notify:\n$/,
+    );
     expect(await kiln.waiting()).toEqual([]);
   });
 
@@ -227,6 +231,24 @@ describe('review by flags', () => {
     });
     await kiln.run('review --revoke profile:kiln');
     expect([kiln.read('homeostat.yaml').includes('profiles'), await kiln.waiting()]).toEqual([false, []]);
+  });
+
+  test('the acceptance of a role, a path and a profile is signed, for as long as each stays as it is', async () => {
+    const path = '  # - { workload: kiln, probe: { port: 80, path: /pots } }';
+    const kiln = await kilnWith({ config: `profiles: [./profiles]\n# slis:\n${path}` });
+    mkdirSync(join(kiln.folder, 'profiles/kiln'), { recursive: true });
+    kiln.write('profiles/kiln/profile.yaml', 'version: 1\ndescription: kiln\ndraft:\n  workloads: [kiln]\n');
+    const signed = () => {
+      const parsed = parseConfig(kiln.read('homeostat.yaml'), join(kiln.folder, 'homeostat.yaml'), kiln);
+      const config = parsed.ok ? parsed.config : expect.unreachable();
+      return signedSettingsOf(config).map(({ name, by }) => [name, by]);
+    };
+    await kiln.run('review --accept-all --role kiln=worker');
+    expect(signed()).toEqual(['role:kiln', 'kiln:80/pots', 'profile:kiln'].map((name) => [name, localPersonId()]));
+    kiln.edit('homeostat.yaml', 'kiln: worker', 'kiln: gateway');
+    kiln.edit('profiles/kiln/profile.yaml', 'description: kiln', 'description: oven');
+    await kiln.run('review --revoke kiln:80/pots');
+    expect(signed()).toEqual([]);
   });
 
   test('a commands file that was deleted holds nothing, and is drafted again', async () => {

@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import { commandHash } from '../../config/commands/acceptance.ts';
 import { repairFields } from '../../config/commands/schema.ts';
 import { parseConfig } from '../../config/config.ts';
+import { reviewedTextsOf } from '../../config/reviewed-texts.ts';
 import { ReviewedFiles } from '../../daemon/reviewed/reviewed-files.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { toyIntegration } from '../fixtures/toy-engine/integration.ts';
@@ -51,6 +52,19 @@ test('a running agent follows the acceptance of a repair, a broken file, and a c
   expect(journaled).toEqual([
     'os:owner accepted the command flush for worker at 2030-06-03T11:00:00Z: POST http://127.0.0.1:9/flush',
     'the command flush is no longer accepted',
+  ]);
+});
+
+test('the journal records once who accepted a role', async () => {
+  const [{ hash } = expect.unreachable()] = reviewedTextsOf({ roles: { worker: 'worker' } });
+  const signature = JSON.stringify({ ...accepted.accepted, hash });
+  const keys = `roles: { worker: worker, db: storage }, accepted: { "role:worker": ${signature}, "role:db": ${signature} }`;
+  const lab = await startDaemonLab('[{ kind: toy, workers: 2 }]', kinds, 0, { keys });
+  onTestFinished(lab.close);
+  await lab.pass(10);
+  const journaled = lab.records().flatMap((row) => (row.type === 'control' && row.command ? row : []));
+  expect(journaled.map(({ event, why }) => [event, renderStatement(why)])).toEqual([
+    ['setting-accepted', 'os:owner accepted role:worker at 2030-06-03T11:00:00Z: worker'],
   ]);
 });
 

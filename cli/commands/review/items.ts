@@ -80,7 +80,7 @@ export function whyEntryNotAcceptable(session: ReviewSession, entry: Entry): str
 
 export async function acceptEntry(session: ReviewSession, entry: Entry, unattended: boolean): Promise<CommandOutcome> {
   if (entry.kind === 'command') return acceptCommand(session, entry.listed, unattended);
-  return entry.kind === 'path' ? acceptPath(session, entry) : acceptProfile(entry);
+  return entry.kind === 'path' ? acceptPath(session, entry) : acceptProfile(session, entry);
 }
 
 export function declineEntry(session: ReviewSession, entry: Entry): Outcome {

@@ -1,6 +1,7 @@
 import { stringify } from 'yaml';
 import type { Config } from '../../../config/config.ts';
 import { appendInYaml, setInYaml, yamlValueOf } from '../../../config/edit-yaml.ts';
+import { pathNameOf } from '../../../config/reviewed-texts.ts';
 import { type Probe, probesIn, type SliEntry, sliNameOf, slisSchema } from '../../../config/sli.ts';
 import { hasStopFile } from '../../../config/state-files.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
@@ -12,6 +13,7 @@ import { changedMeanwhile } from './decide-command.ts';
 import { whyNotFaithful } from './faithful.ts';
 import { writeConfig } from './replace-file.ts';
 import type { Outcome, ReviewSession } from './session.ts';
+import { signAccepted } from './signature.ts';
 
 /* The paths of HTTP probes: those that `init` suggests in a comment under `slis`, and those that stand there. */
 
@@ -26,13 +28,10 @@ export interface PathItem {
 
 const suggestion = /^ *# - (\{ workload: .+, probe: \{ port: \d+, path: .+ \} \}) *$/gm;
 
-const nameOf = ({ workload, port, path = '/' }: Pick<Probe, 'workload' | 'port' | 'path'>): string =>
-  `${workload}:${port}${withoutSecrets(path)}`;
-
 function itemOf(entry: SliEntry, state: PathItem['state'], place: PathItem['place']): PathItem[] {
   return probesIn([{ ...entry, enabled: true }])
     .filter(({ port }) => port !== undefined)
-    .map((probe) => ({ kind: 'path', name: nameOf(probe), state, probe, place }));
+    .map((probe) => ({ kind: 'path', name: pathNameOf(probe), state, probe, place }));
 }
 
 export function listPaths({ file, slis = [] }: Config): PathItem[] {
@@ -72,7 +71,7 @@ export const whyPathNotAcceptable = ({ probe: { workload, path = '/' } }: PathIt
 /** A path that fails now may always fail, and would then be an outage for ever. So it is tried first. */
 export async function acceptPath(session: ReviewSession, item: PathItem): Promise<Outcome> {
   const problem = whyPathNotAcceptable(item) ?? (await whyPathFails(session, item.probe));
-  if (problem === null && setEnabled(session, item, true)) return { name: item.name, result: 'accepted' };
+  if (problem === null && setEnabled(session, item, true)) return signAccepted(session, item.name);
   return { name: item.name, result: 'waiting', problem: problem ?? changedMeanwhile() };
 }
 
@@ -105,5 +104,5 @@ export function replacePath(session: ReviewSession, shown: PathItem, path: strin
     session.io,
     typeof place === 'string' ? text.replace(place, () => line) : text.replace(/^slis:.*/m, (key) => `${key}\n${line}`),
   );
-  return nameOf({ workload, port, path });
+  return pathNameOf({ workload, port, path });
 }

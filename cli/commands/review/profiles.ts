@@ -11,6 +11,7 @@ import { changedMeanwhile } from './decide-command.ts';
 import { whyNotFaithful } from './faithful.ts';
 import { replaceFile, writeConfig } from './replace-file.ts';
 import type { Outcome, ReviewSession } from './session.ts';
+import { signAccepted } from './signature.ts';
 
 /* The profiles that were drafted from live samples. */
 
@@ -52,11 +53,11 @@ export function replaceProfile({ file, text: shown }: ProfileItem, text: string)
 
 export const whyProfileNotAcceptable = ({ text }: ProfileItem) => whyNotFaithful(text.replaceAll('\r\n', '\n'));
 
-export function acceptProfile(item: ProfileItem): Outcome {
+export function acceptProfile(session: ReviewSession, item: ProfileItem): Outcome {
   const confirmed = setInYaml(item.text, ['draft', 'confirmed'], true);
   const problem = whyProfileNotAcceptable(item);
   if (problem === null && replaceProfile(item, setInYaml(confirmed, ['draft', 'confirmedBy'], localPersonId())))
-    return { name: item.name, result: 'accepted' };
+    return signAccepted(session, item.name);
   return { name: item.name, result: 'waiting', problem: problem ?? changedMeanwhile() };
 }
 

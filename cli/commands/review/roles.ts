@@ -14,6 +14,7 @@ import { shortList } from '../../stack-text.ts';
 import { readUserFile } from '../../user-file.ts';
 import { writeConfig } from './replace-file.ts';
 import type { Outcome, ReviewSession } from './session.ts';
+import { signAccepted } from './signature.ts';
 
 export interface RoleItem {
   readonly kind: 'role';
@@ -76,7 +77,7 @@ export function setRole(session: ReviewSession, service: string, role: WorkloadR
   const written = readUserFile(config.file);
   const text = config.roles ? written : written.replace(/^# roles:$/m, 'roles:');
   writeConfig(session.io, withRole(text, service, role, config.guessedRoles?.includes(service) === true));
-  return { name: `role:${service}`, result: 'accepted', notes: [t`${service} has the role ${role}.`] };
+  return { ...signAccepted(session, `role:${service}`), notes: [t`${service} has the role ${role}.`] };
 }
 
 function withRole(text: string, service: string, role: WorkloadRole, isGuessed: boolean): string {

@@ -30,7 +30,10 @@ export function reviewedValues(access: KubeClusterAccess, { file, text, before, 
   const permitted = withExecNamespaces(commands.text, after);
   const secrets = [...new Set(after.secrets.map(({ secret, key }) => `${secret}/${key}`))];
   return {
-    text: withProbes(withChanges(permitted.text, before, after), before, after),
+    text: Object.entries(after.records).reduce(
+      (written, [key, value]) => (value ? setInYaml(written, ['config', key], value) : written),
+      withProbes(withChanges(permitted.text, before, after), before, after),
+    ),
     command: helmCommand(['upgrade', '--install'], access, file),
     notes: [
       ...commands.notes,

@@ -13,6 +13,8 @@ export const commandsFileTexts: Readonly<Record<string, string>> = {
   'cannot read its commands': '명령 파일을 읽을 수 없습니다',
   'the command {0} is no longer accepted': '{0} 명령의 수락이 끝났습니다',
   '{0} accepted the command {1} for {2} at {3}: {4}': '{0} 님이 {3}에 {2}의 {1} 명령을 수락했습니다: {4}',
+  '{0} accepted {1} at {2}: {3}': '{0} 님이 {2}에 {1} 항목을 수락했습니다: {3}',
+  '{0} is no longer as it was accepted': '{0} 항목이 수락된 내용과 달라졌습니다',
   'the commands were not read again: {0}: {1}': '명령을 다시 읽지 못했습니다: {0}: {1}',
   'fix the file; `homeostat doctor` lists all of its errors':
     '파일을 고치세요. `homeostat doctor`가 모든 오류를 보여 줍니다',

@@ -143,6 +143,8 @@ export const terms: Readonly<Record<string, string>> = {
   looked: '내부 조회',
   'command-accepted': '명령 수락',
   'command-withdrawn': '명령 철회',
+  'setting-accepted': '설정 수락',
+  'setting-withdrawn': '설정 철회',
   'fact-kept': '사실 보존',
   'logins-counted': '로그인 집계',
   'acceptance-ended': '수용 종료',
