@@ -39,6 +39,8 @@ export type AgentOptions = AgentStateForPlanner['options'] & {
   readonly guessedRoles?: MonitorOptions['guessedRoles'];
   /** The probes that an earlier `init` chose. `status` names those that are not sent. */
   readonly unreviewedProbes?: readonly Probe[];
+  /** The image of each service when commands were drafted for it. `status` names the others. */
+  readonly draftedFor?: { readonly images: Readonly<Record<string, string>>; readonly hasModel: boolean } | undefined;
   readonly waitingCommands?: MonitorOptions['waitingCommands'];
   readonly sliSettings?: Monitor['sliSettings'] | undefined;
   readonly profiles?: readonly Profile[] | undefined;

@@ -14,6 +14,7 @@ export type ReviewedOptions = Pick<
   | 'roles'
   | 'guessedRoles'
   | 'unreviewedProbes'
+  | 'draftedFor'
   | 'sliSettings'
   | 'profiles'
   | 'waitingCommands'

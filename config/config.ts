@@ -110,6 +110,7 @@ export interface Config extends CustomModelSettings {
   /** The keys of `roles` that `init` guessed, and the owner has not confirmed. */
   readonly guessedRoles?: readonly string[];
   readonly accepted?: RawConfig['accepted'];
+  readonly draftedFor?: RawConfig['draftedFor'];
   readonly causes?: readonly UserCause[];
   /** Their file paths stay as written, so that replicas in other folders agree on the definitions. */
   readonly actions?: readonly CustomActionDeclaration[];
@@ -216,6 +217,7 @@ function compileConfig(raw: RawConfig, file: string, kinds: readonly Integration
     ...(raw.applications && { applications: raw.applications }),
     ...(raw.roles && { roles: raw.roles }),
     ...(raw.accepted && { accepted: raw.accepted }),
+    ...(raw.draftedFor && { draftedFor: raw.draftedFor }),
     ...(raw.dependencies && { dependencies: raw.dependencies }),
     ...(raw.causes.length > 0 && { causes: raw.causes.map(compileUserCause) }),
     ...(raw.actions.length > 0 && { actions: raw.actions }),

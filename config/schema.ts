@@ -257,6 +257,10 @@ const serviceSettings = {
     .record(z.string().min(1), repairFields.shape.accepted.unwrap())
     .optional()
     .describe('who accepted each role, path and profile, and when; `homeostat review` writes it'),
+  draftedFor: z
+    .record(z.string().min(1), z.string())
+    .optional()
+    .describe('the services for which commands were drafted, each with its image; `homeostat review` writes it'),
   dependencies: z
     .record(z.string().min(1), z.array(z.string().min(1)))
     .optional()

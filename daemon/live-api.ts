@@ -33,7 +33,7 @@ import { onCallPageText, onCallPageTitle } from '../views/on-call-page-text.ts';
 import { liveQueryContext } from '../views/query/query-context.ts';
 import { readAccessOf } from '../views/query/read-access.ts';
 import { currentSourceProblems, type SourceProblem, sourcesView } from '../views/sources.ts';
-import { unreviewedDrafts, unreviewedProbes, unreviewedRoles } from './discovery/unreviewed.ts';
+import { undraftedServices, unreviewedDrafts, unreviewedProbes, unreviewedRoles } from './discovery/unreviewed.ts';
 import { entityQueries } from './entity-queries.ts';
 import type { LeaderStatus } from './ha/leader-status.ts';
 import { measuredStatusOf } from './measured-status.ts';
@@ -257,6 +257,7 @@ function statusOf(
   const withInventory = agent.options.integrations.filter(({ owns }) => owns.length > 0);
   const unreviewed = [
     ...unreviewedDrafts(monitor),
+    ...undraftedServices(monitor, agent.options.draftedFor, nowMs),
     ...unreviewedRoles(monitor, nowMs),
     ...unreviewedProbes(monitor, agent.options.unreviewedProbes ?? []),
   ].map(({ says, fix }) => `${says}; ${fix}`);

@@ -91,6 +91,7 @@ function servicesOf(
       desired,
       programs,
       executable: process?.programs.find((own) => profiles.some(({ name }) => name === own)) ?? process?.programs[0],
+      image: process?.programs[0],
       measuredBy: exportedBy([id, ...(reports.get(id) ?? []).map(idOf)]),
       dependsOn: calleesOf(topology, id).sort(),
       requests: requests.get(id)?.[0],

@@ -19,6 +19,8 @@ export interface StackService {
   readonly programs: readonly Profile[];
   /** The base name of its image or executable, if an engine runs it. The name of a profile is preferred. */
   readonly executable?: string | undefined;
+  /** The base name of its image, without the tag. */
+  readonly image?: string | undefined;
   /** The profiles whose metrics describe it. */
   readonly measuredBy: readonly Profile[];
   readonly dependsOn: readonly string[];

@@ -1,3 +1,4 @@
+import type { AgentOptions } from '../../agent/agent-state.ts';
 import { judgeRole, measuresOf } from '../../agent/guard/evidence/stateless.ts';
 import { unconfirmedDrafts } from '../../agent/monitor/drafted-profiles.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
@@ -7,7 +8,9 @@ import { isStatelessRole } from '../../model/cluster/stored-data.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { escapeForDisplay } from '../../model/text.ts';
+import { operatedServices, suggestedCommands } from '../drafts/commands/suggested-commands.ts';
 import { isAccepted } from '../probes/probe-targets.ts';
+import { discoverStack } from './discover-stack.ts';
 
 export interface UnreviewedEntry {
   readonly says: string;
@@ -42,15 +45,32 @@ export const unreviewedProbes = (monitor: Monitor, probes: readonly Probe[]): Un
       fix: t`if a GET of that path changes nothing, accept it with homeostat review`,
     }));
 
+const listed = (names: readonly string[]) =>
+  escapeForDisplay(
+    names.length > namesMax
+      ? t`${names.slice(0, namesMax).join(', ')} and ${names.length - namesMax} more`
+      : names.join(', '),
+    500,
+  );
+
+/** The services for which `review --draft` has not run. A new tag is no new image, or every release would be named. */
+export function undraftedServices(
+  monitor: Monitor,
+  draftedFor: AgentOptions['draftedFor'],
+  nowMs: number,
+): UnreviewedEntry[] {
+  if (draftedFor === undefined) return [];
+  const { images, hasModel } = draftedFor;
+  const names = operatedServices(discoverStack({ sources: [], monitor, logs: [], nowMs }, monitor.programs.profiles))
+    .filter(({ id, image, ready }) => ready > 0 && image && images[id] !== image && images[id] !== '')
+    .filter((service) => hasModel || suggestedCommands([service], []).length > 0)
+    .map(({ name }) => name);
+  const says = t`no commands were drafted for these new services or images: ${listed(names)}`;
+  return names.length > 0 ? [{ says, fix: t`run homeostat review --draft` }] : [];
+}
+
 /** The drafted commands and profiles that wait for review. */
 export function unreviewedDrafts(monitor: Monitor): UnreviewedEntry[] {
-  const listed = (names: readonly string[]) =>
-    escapeForDisplay(
-      names.length > namesMax
-        ? t`${names.slice(0, namesMax).join(', ')} and ${names.length - namesMax} more`
-        : names.join(', '),
-      500,
-    );
   const [commands, profiles] = [monitor.waitingCommands, unconfirmedDrafts(monitor).map(({ name }) => name)];
   return [
     commands.length > 0 ? t`commands that do not run yet: ${listed(commands)}` : [],

@@ -26,6 +26,8 @@ export function reviewedOptionsOf(
     roles: config.roles,
     guessedRoles: config.guessedRoles,
     unreviewedProbes: probesIn(config.slis).filter(({ isUnreviewed }) => isUnreviewed),
+    draftedFor:
+      config.commands && config.draftedFor ? { images: config.draftedFor, hasModel: config.llm !== null } : undefined,
     sliSettings: sliSettingsOf(config.slis),
     profiles: usableProfiles(config.profiles),
   };

@@ -102,7 +102,7 @@ export class ReviewedFiles {
   }
 }
 
-const reviewedKeys = new Set(['commands', 'roles', 'guessedRoles', 'profiles', 'accepted']);
+const reviewedKeys = new Set(['commands', 'roles', 'guessedRoles', 'profiles', 'accepted', 'draftedFor']);
 
 /** The collectors have read the other entries of `slis` at the start, so only its probes change. */
 function withReviewedKeys({ slis: before = [], ...running }: Config, { slis: now = [], ...found }: Config): Config {

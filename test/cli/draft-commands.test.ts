@@ -113,6 +113,7 @@ test('init --learn writes drafts that wait, whatever the reply says about their 
   expect(stderr).toContain('Reading kiln.');
   expect(stdout).toMatch(/root gets no commands.*privileged/s);
   expect(readFileSync(join(kiln.folder, 'out/homeostat.yaml'), 'utf8')).toMatch(/writesRepairs: true/);
+  expect(readFileSync(join(kiln.folder, 'out/homeostat.yaml'), 'utf8')).toMatch(/^draftedFor: .*shop-kiln: \w/m);
 });
 
 test.each([

@@ -251,6 +251,15 @@ describe('review by flags', () => {
     expect(signed()).toEqual([]);
   });
 
+  test.each([
+    [{ probes: [fire] }, ['shop-kiln']],
+    [undefined, []],
+  ])('beside the commands %j, drafting notes the services %j', async (commands, services) => {
+    const kiln = await kilnWith(commands && { commands });
+    await kiln.run('review --draft');
+    expect(Object.keys(parse(kiln.read('homeostat.yaml')).draftedFor ?? {})).toEqual(services);
+  });
+
   test('a commands file that was deleted holds nothing, and is drafted again', async () => {
     const kiln = await kilnWith({ config: 'commands: ./commands.yaml', replies: [correction('fire')] });
     await kiln.run('review --draft');

@@ -6,7 +6,7 @@ import { escapeForDisplay } from '../../../model/text.ts';
 import { hanging } from '../../../views/plain-text.ts';
 import { CliError, type CliIo, type ConfigFile, exitCodes, textLayoutOf } from '../../io.ts';
 import { draftText, prepareDrafting, writeDrafts } from '../profile/drafts.ts';
-import { addDrafts, commandsFileOf } from '../review/commands-file.ts';
+import { addDrafts, commandsFileOf, noteDraftedFor } from '../review/commands-file.ts';
 import type { Discovery } from './discover.ts';
 import { type DiscoveryWithSlis, withSlis } from './set-up-slis.ts';
 
@@ -45,8 +45,9 @@ export async function learnCommands(io: CliIo, file: ConfigFile) {
   const parsed = io.parseConfig(file);
   if (!parsed.ok) throw new CliError(exitCodes.usage, parsed.problems);
   const onProgress = (text: string) => io.log(escapeForDisplay(text));
-  const { commands, notes, tokens } = await draftCommands(parsed.config, io.integrations, { onProgress });
+  const { commands, notes, tokens, images } = await draftCommands(parsed.config, io.integrations, { onProgress });
   addDrafts(file.path, commands);
+  noteDraftedFor(file.path, images);
   const { probes, inspections, gauges, repairs } = commands;
   const counts = t`Drafted commands: probes ${probes.length}, inspections ${inspections.length}, gauges ${gauges.length}, repairs ${repairs.length}. None runs before it is accepted.`;
   const lines = [counts, ...notes, ...(tokens > 0 ? [t`The model used ${tokens} tokens.`] : [])];

@@ -85,6 +85,14 @@ export function addDrafts(configFile: string, drafts: Commands): ListedCommand[]
   return added;
 }
 
+/** Lets `status` tell which services have appeared since. An installation without commands is not told. */
+export function noteDraftedFor(configFile: string, images: Readonly<Record<string, string>>): void {
+  const text = readUserFile(configFile);
+  const { commands, draftedFor } = yamlValueOf(text);
+  const all = { ...draftedFor, ...images };
+  if (commands && Object.keys(all).length > 0) replaceFile(configFile, setInYaml(text, ['draftedFor'], all));
+}
+
 function writeCommands(file: string, text: string): void {
   validated(text, file);
   replaceFile(file, text);

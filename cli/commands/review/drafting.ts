@@ -2,7 +2,7 @@ import { type ListedCommand, undecided } from '../../../config/commands/acceptan
 import { correctCommand, draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
 import { t } from '../../../model/messages/language.ts';
 import { type CliIo, textLayoutOf } from '../../io.ts';
-import { addDrafts, replaceEntry } from './commands-file.ts';
+import { addDrafts, noteDraftedFor, replaceEntry } from './commands-file.ts';
 import { wrapped } from './entry-text.ts';
 import { serviceNamed } from './roles.ts';
 import type { Outcome, ReviewSession } from './session.ts';
@@ -22,12 +22,14 @@ export async function draftEntries(session: ReviewSession, services: readonly st
   const say = (text: string) => sayTo(io, text);
   const [config, scanned] = [session.config(), await session.requireScan()];
   const workloads = services.map((name) => serviceNamed(scanned, name, '--draft').id);
-  const { commands, notes, tokens } = await draftCommands(config, io.integrations, {
+  const { commands, notes, tokens, images } = await draftCommands(config, io.integrations, {
     workloads: workloads.length > 0 ? workloads : undefined,
     present: session.commands(),
     onProgress: say,
   });
   const names = addDrafts(config.file, commands).map(({ entry }) => entry.name);
+  noteDraftedFor(config.file, images);
+  await session.installed.update();
   for (const note of notes) say(note);
   if (tokens > 0) say(t`The model used ${tokens} tokens.`);
   say(

@@ -28,7 +28,7 @@ function reviewedSettingsOf(config: Config): ReviewedSettings {
     rules: Array.isArray(rules) ? rules.filter((rule) => ruleIds.includes(rule?.id)) : [],
     roles: Object.fromEntries(Object.entries(config.roles ?? {}).filter(([id]) => !config.guessedRoles?.includes(id))),
     probes: Array.isArray(slis) ? slis.filter(({ probe }) => probe) : [],
-    records: { accepted: config.accepted },
+    records: { accepted: config.accepted, draftedFor: config.draftedFor },
     profileTexts: Object.fromEntries(profileFiles.map((file) => [basename(dirname(file)), readUserFile(file)])),
   };
 }

@@ -26,6 +26,8 @@ export interface DraftedCommands {
   /** What was left out and why, in sentences that are safe to display. */
   readonly notes: readonly string[];
   readonly tokens: number;
+  /** For `draftedFor`. It is empty if the model has failed. */
+  readonly images: ReadApplication['images'];
 }
 
 /** A probe crosses services, so the model sees several together. */
@@ -51,7 +53,7 @@ export async function draftCommands(
     known,
   );
   const [notes, unprobed] = [[...seen.notes], [...present.unprobed]];
-  let tokens = 0;
+  let [tokens, images] = [0, seen.images];
   const { llm } = config;
   if (llm && seen.workloads.length > 0) onProgress(disclosureOf(llm));
   for (let from = 0; llm && from < seen.workloads.length; from += workloadsPerRequest) {
@@ -62,6 +64,7 @@ export async function draftCommands(
     tokens += first.tokens;
     if ('failure' in first) {
       notes.push(t`The model drafted no further commands: ${first.failure}`);
+      images = {};
       break;
     }
     drafts.push(...first.kept);
@@ -84,7 +87,7 @@ export async function draftCommands(
   for (const { entry } of drafts.filter((one) => !kept.includes(one)))
     notes.push(t`${entry.name} is left out: ${t`the file has no room for it, or lacks its inspection`}`);
   const added = [...new Set(unprobed)].slice(present.unprobed.length, listMax.unprobed);
-  return { commands: commandsOf(kept, added), notes, tokens };
+  return { commands: commandsOf(kept, added), notes, tokens, images };
 }
 
 const hasItsInspections = ({ entry }: ListedCommand, all: readonly ListedCommand[]): boolean =>

@@ -39,6 +39,8 @@ export interface ReadApplication {
   readonly workloads: readonly ReadWorkload[];
   /** The names under which its services are reached, also those that were not read. */
   readonly serviceNames: readonly string[];
+  /** The image of each service that was asked for, by id; empty if it has no instance. */
+  readonly images: Readonly<Record<string, string>>;
   /** Why a workload gets no commands. */
   readonly notes: readonly string[];
 }
@@ -76,15 +78,22 @@ export async function readWorkloads(
       .map((name) => t`${name} is no service of the application.`),
   ];
   const workloads: ReadWorkload[] = [];
+  const images: Record<string, string> = {};
   for (const service of operatedServices(stack)) {
     if (wanted && !namesOf(service).some((name) => wanted.includes(name))) continue;
+    images[service.id] = service.image ?? '';
     onProgress?.(t`Reading ${service.name}.`);
     const read = await readWorkload(config, kinds, monitor, service).catch(({ message }: Error) => message);
     const dependsOn = service.dependsOn.map((id) => serviceNameIn(stack, id));
     if (typeof read === 'string') notes.push(t`${service.name} gets no commands: ${sanitizeText(read)}`);
     else if (read) workloads.push({ ...read, service, dependsOn, hostNames: [...new Set(hostNamesOf(service))] });
   }
-  return { workloads, notes, serviceNames: stack.services.flatMap((one) => [...namesOf(one), ...hostNamesOf(one)]) };
+  return {
+    workloads,
+    images,
+    notes,
+    serviceNames: stack.services.flatMap((one) => [...namesOf(one), ...hostNamesOf(one)]),
+  };
 }
 
 /** @returns a text if it gets no commands, and null if its engine runs none */

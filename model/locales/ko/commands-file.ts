@@ -15,6 +15,9 @@ export const commandsFileTexts: Readonly<Record<string, string>> = {
   '{0} accepted the command {1} for {2} at {3}: {4}': '{0} 님이 {3}에 {2}의 {1} 명령을 수락했습니다: {4}',
   '{0} accepted {1} at {2}: {3}': '{0} 님이 {2}에 {1} 항목을 수락했습니다: {3}',
   '{0} is no longer as it was accepted': '{0} 항목이 수락된 내용과 달라졌습니다',
+  'no commands were drafted for these new services or images: {0}':
+    '새 서비스 또는 새 이미지의 명령 초안이 없습니다: {0}',
+  'run homeostat review --draft': 'homeostat review --draft를 실행하세요',
   'the commands were not read again: {0}: {1}': '명령을 다시 읽지 못했습니다: {0}: {1}',
   'fix the file; `homeostat doctor` lists all of its errors':
     '파일을 고치세요. `homeostat doctor`가 모든 오류를 보여 줍니다',
