@@ -196,6 +196,34 @@ conditions:
     role: explanation
     next: Check message-ttl and max-length in rabbitmqctl list_policies, and that the consumers keep up.
 commands:
+  probes:
+    # RabbitMQ's tools cannot publish, so it uses the Erlang client that comes with the server. The tuples are AMQP's methods.
+    - name: rabbitmq-message
+      purpose: Logs in as a client, publishes a message to a temporary queue, and reads it back.
+      creates: An exclusive queue, which goes with its connection. It logs in as RABBITMQ_DEFAULT_USER, or else as guest.
+      exec:
+        - sh
+        - -ec
+        - >-
+          export ERL_CRASH_DUMP_SECONDS=0 ERL_LIBS="$(dirname "$(readlink -f "$(command -v rabbitmqctl)")")/../plugins"; exec erl +S 1
+          -noinput -kernel logger_level none -eval "$0"
+        - >-
+          Env = fun(Name, Default) -> list_to_binary(os:getenv("RABBITMQ_DEFAULT_" ++ Name, Default)) end,
+          try {ok, Local} = amqp_uri:parse("amqp://localhost"),
+          Login = setelement(2, setelement(3, Local, Env("PASS", "guest")), Env("USER", "guest")),
+          {ok, Connection} = amqp_connection:start(setelement(4, Login, Env("VHOST", "/"))),
+          {ok, Channel} = amqp_connection:open_channel(Connection),
+          amqp_channel:call(Channel, {'confirm.select', false}),
+          {_, Queue, _, _} = amqp_channel:call(Channel, {'queue.declare', 0, <<>>, false, false, true, true, false, []}),
+          amqp_channel:cast(Channel, {'basic.publish', 0, <<>>, Queue, false, false},
+          {amqp_msg, erlang:make_tuple(15, undefined, [{1, 'P_basic'}]), <<"probe">>}),
+          true = amqp_channel:wait_for_confirms(Channel, 15),
+          {_, {amqp_msg, _, <<"probe">>}} = amqp_channel:call(Channel, {'basic.get', 0, Queue, true}),
+          amqp_connection:close(Connection), halt(0)
+          catch _:Why -> io:format("no message went through: ~0P~n", [Why, 8]), halt(1) end.
+      timeout: 45s
+      every: 1m
+      work: requests
   inspections:
     - name: rabbitmq-queues
       purpose: Shows the alarms, and the longest queues of the default virtual host with their consumers.

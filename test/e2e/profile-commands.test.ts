@@ -91,15 +91,20 @@ describe.runIf(canRun('docker', 'compose', 'profiled-servers'))('the commands of
 
     test('RabbitMQ', async () => {
       expect(await programs.read('rabbitmq-memory')).toMatch(/^ok: \d+,\d+$/);
+      expect(await programs.read('rabbitmq-message')).toBe('ok: ');
+      expect(await programs.shell('rabbitmq', 'rabbitmqctl -s list_queues; rabbitmqctl -s list_connections')).toBe('');
       const queue =
         'rabbit_amqqueue:declare(rabbit_misc:r(<<"/">>, queue, <<"mail">>), true, false, [], none, <<"test">>)';
       const alarms =
         'vm_memory_monitor:set_vm_memory_high_watermark(0), rabbit_disk_monitor:set_disk_free_limit(1 bsl 60)';
       await programs.shell('rabbitmq', `rabbitmqctl eval '${queue}, ${alarms}.'`);
       await shows('rabbitmq-queues', /^ok(?=.*memory)(?=.*disk).*mail: 0 ready, 0 unacknowledged, 0 consumers/s);
+      expect(await programs.read('rabbitmq-message')).toMatch(/^failed.*no message went through/s);
       await programs.repair('rabbitmq-raise-watermark');
       await programs.repair('rabbitmq-lower-disk-limit');
       await shows('rabbitmq-queues', /^ok: \[]/);
+      expect(await programs.read('rabbitmq-message')).toBe('ok: ');
+      expect(await programs.shell('rabbitmq', 'rabbitmqctl -s list_queues name')).toBe('mail');
     });
 
     test('nginx', async () => {
