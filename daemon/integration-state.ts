@@ -1,6 +1,7 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { IntegrationStateStore } from '../agent/ports.ts';
+import { replaceWholeFile } from '../config/files/replace-file.ts';
 import { integrationStateFormat } from '../config/state-files.ts';
 import { isPlainMap } from '../model/collections/plain-map.ts';
 import { seal, stateKeyOf, unseal } from '../stores/seal.ts';
@@ -17,18 +18,12 @@ export function openIntegrationState(
   return {
     read: () => readAll(file, onProblem)[name] ?? null,
     write(value) {
-      const fresh = `${file}.new`;
       try {
-        writeFileSync(
-          fresh,
+        replaceWholeFile(
+          file,
           JSON.stringify({ $format: integrationStateFormat, ...readAll(file, onProblem), [name]: value }),
-          {
-            mode: 0o600,
-          },
         );
-        renameSync(fresh, file);
       } catch (error) {
-        rmSync(fresh, { force: true });
         onProblem(`cannot save the state of the integration for the next start: ${(error as Error).message}`);
       }
     },

@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { applyRecordToKnowledge, type Knowledge } from '../agent/knowledge/knowledge.ts';
 import { retentionCutoffOf } from '../agent/knowledge/retained.ts';
@@ -10,6 +10,7 @@ import {
   takeKnowledgeSnapshot,
 } from '../agent/knowledge/snapshot.ts';
 import type { Journal } from '../agent/ports.ts';
+import { replaceWholeFile } from '../config/files/replace-file.ts';
 import { stateFiles } from '../config/state-files.ts';
 import type { JournalRow } from '../model/record.ts';
 import { catchDiskError } from './journal-error.ts';
@@ -72,12 +73,7 @@ export function createKnowledgeSnapshotWriter(
     rowsSince = 0;
     const snapshot = takeKnowledgeSnapshot(followed, seq, atMs);
     journal.append(atMs, [snapshot.record]);
-    const fresh = `${path}.new`;
-    const problem = catchDiskError(dirname(journalPath), () => {
-      writeFileSync(fresh, snapshot.text, { mode: 0o600 });
-      renameSync(fresh, path);
-    });
-    // Delete the partial snapshot to leave room for the journal; without it, a restart is only slower.
-    if (problem !== null) rmSync(fresh, { force: true });
+    // Without a snapshot, a restart is only slower.
+    catchDiskError(dirname(journalPath), () => replaceWholeFile(path, snapshot.text));
   };
 }

@@ -1,7 +1,8 @@
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { parseCommands, readCommands } from '../../config/commands/read-commands.ts';
 import { type Commands, noCommands } from '../../config/commands/schema.ts';
 import { readTextOrProblem } from '../../config/files/read-text.ts';
+import { replaceWholeFile } from '../../config/files/replace-file.ts';
 import type { Problem } from '../../model/problem.ts';
 
 export interface CommandsInForce {
@@ -35,8 +36,7 @@ export function readCommandsInForce(file: string | undefined, copy: string, befo
 
 function keepCopy(copy: string, text: string): void {
   try {
-    writeFileSync(`${copy}.new`, text, { mode: 0o600 });
-    renameSync(`${copy}.new`, copy);
+    replaceWholeFile(copy, text);
   } catch {
     // The agent reports a full disk elsewhere. An older copy must not bring back what has been revoked since.
     rmSync(copy, { force: true });

@@ -1,8 +1,9 @@
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { z } from 'zod';
+import { replaceWholeFile } from '../../config/files/replace-file.ts';
 import { tryParseJson } from '../../model/strings/json.ts';
 import { RequestRejected } from '../../net/rest-client.ts';
 import type { ActionHandler, PolledEngine } from '../shared/polled-engine.ts';
@@ -63,8 +64,7 @@ function setState(
       });
       const refreshes = refreshesFor(all);
       const apply = async (text: string) => {
-        await writeFile(`${hostsFile}.new`, text);
-        await rename(`${hostsFile}.new`, hostsFile);
+        replaceWholeFile(hostsFile, text, 'person');
         for (const args of refreshes) await promisify(execFile)(command, args, { signal });
       };
       return async () => {

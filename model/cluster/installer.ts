@@ -12,8 +12,6 @@ export interface InstallRequest {
   readonly file: string;
   readonly configText: string;
   readonly policyText: string;
-  /** The keys of the configuration that only the review writes. */
-  readonly records: Readonly<Record<string, object | undefined>>;
   /** By name. */
   readonly profileTexts: Readonly<Record<string, string>>;
   readonly writeNamespaces: readonly string[];
@@ -57,6 +55,8 @@ export interface ReviewedSettings {
   readonly roles: Readonly<Record<string, string>>;
   /** The entries of `slis` that are probes, as they are written. */
   readonly probes: readonly { readonly workload: string; readonly probe: object }[];
+  /** The keys of the configuration that only the review writes. */
+  readonly records: Readonly<Record<string, object | undefined>>;
   /** By name. */
   readonly profileTexts: Readonly<Record<string, string>>;
 }

@@ -89,3 +89,6 @@ export interface WorkComparison extends Pick<Sli, 'id' | 'unit' | 'isTrusted'> {
   readonly before: WorkCounts;
   readonly after: WorkCounts;
 }
+
+/** Whether an SLI is trusted to count its own workload's work. A command probe measures the whole application. */
+export const countsOwnWork = ({ isTrusted, isCommand }: Sli): boolean => isTrusted && !isCommand;

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { open, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { open, readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
+import { replaceWholeFile } from '../../config/files/replace-file.ts';
 import type { SqlQuery } from './database.ts';
 
 /*
@@ -45,12 +46,6 @@ export async function downloadSnapshot(
     [agent, (await snapshotSeqOf(path)) + 1, headSeq - 1],
   );
   if (found === undefined) return false;
-  const fresh = `${path}.new`;
-  try {
-    await writeFile(fresh, await promisify(gunzip)(found.content), { mode: 0o600 });
-    await rename(fresh, path);
-  } finally {
-    await rm(fresh, { force: true });
-  }
+  replaceWholeFile(path, await promisify(gunzip)(found.content));
   return true;
 }

@@ -3,6 +3,7 @@ import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { templated } from '../../../model/statement.ts';
 import { mean, quantile } from '../../../model/statistics.ts';
+import { countsOwnWork } from '../../../model/telemetry/sli.ts';
 import { type WatchedCounter, watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { isCountedByDraft } from '../../monitor/drafted-profiles.ts';
@@ -97,7 +98,7 @@ function judge(context: AnalysisContext, id: SeriesId, counter: WatchedCounter, 
 
 /** A counter that starts may count a new feature as well as refusals. */
 function isWorkGood(context: AnalysisContext, workloadId: string): boolean {
-  const slis = slisServedBy(context, [workloadId]).filter(({ isTrusted, isCommand }) => isTrusted && !isCommand);
+  const slis = slisServedBy(context, [workloadId]).filter(countsOwnWork);
   return applicationStateOf(slis.map((sli) => readSli(context, sli))) === 'good';
 }
 

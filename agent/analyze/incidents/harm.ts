@@ -1,6 +1,6 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { harmLastsMs, type Signal } from '../../../model/signal.ts';
-import { type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
+import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
 import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
@@ -155,7 +155,7 @@ function isNeeded(scope: ServiceScope, id: string): boolean {
   if (infrastructureName.test(id) || exportedBy(topology, id).length > 0) return false;
   if (topology.workloads.get(id)?.carriesNoService) return false;
   if (calleesOf(topology, id).length > 0 || queuesReadBy(topology, id).length > 0) return true;
-  const others = slisBeside(scope, [id]).filter(({ isTrusted, isCommand }) => isTrusted && !isCommand);
+  const others = slisBeside(scope, [id]).filter(countsOwnWork);
   const isGraphKnown = others.some(({ workloadId }) => calleesOf(topology, workloadId).length > 0);
   return !isGraphKnown || others.some(({ workloadId }) => workloadId === id) || stateOf(scope, others) !== 'good';
 }
@@ -173,7 +173,7 @@ export function slisCovering({ monitor, topology }: ServiceScope, id: string): S
 }
 
 /** Real work may ask for more than a command probe does. */
-const canConfirm = ({ isTrusted, cannotConfirm, isCommand }: Sli): boolean => isTrusted && !cannotConfirm && !isCommand;
+const canConfirm = (sli: Sli): boolean => countsOwnWork(sli) && !sli.cannotConfirm;
 
 const stateOf = (scope: ServiceScope, slis: readonly Sli[]): SliState =>
   applicationStateOf(slis.map((sli) => readSli(scope, sli)));

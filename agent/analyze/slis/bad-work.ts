@@ -2,7 +2,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
-import { badRatioOf, probeNameOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
+import { badRatioOf, countsOwnWork, probeNameOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { ServiceScope } from '../services/readings.ts';
@@ -17,7 +17,7 @@ export function slisBeside({ monitor }: Pick<ServiceScope, 'monitor'>, workloadI
 
 /** A command probe is not among them, because it is only sent from its workload. */
 export const trustedSlisOf = ({ monitor }: Pick<ServiceScope, 'monitor'>, workloadId: string): Sli[] =>
-  monitor.work.list().filter((sli) => sli.isTrusted && !sli.isCommand && sli.workloadId === workloadId);
+  monitor.work.list().filter((sli) => countsOwnWork(sli) && sli.workloadId === workloadId);
 
 /** Work fails or does not end, as opposed to ending late. */
 export const isWorkLost = ({ reason }: SliReading): boolean => reason === 'failing' || reason === 'stalled';

@@ -1,4 +1,5 @@
 import { commandHash, commandState, type ListedCommand, undecided } from '../../../config/commands/acceptance.ts';
+import { whyCommandNotFaithful } from '../../../config/commands/faithful.ts';
 import { hasStopFile } from '../../../config/state-files.ts';
 import { tryCommand } from '../../../daemon/commands/try-command.ts';
 import { t } from '../../../model/messages/language.ts';
@@ -7,7 +8,6 @@ import { CliError, exitCodes } from '../../io.ts';
 import { localPersonId } from '../../local-person.ts';
 import { findCommand, isUnchanged, replaceEntry } from './commands-file.ts';
 import { missingCredentials, needsInstalledAgent } from './credentials.ts';
-import { whyCommandNotFaithful } from './faithful.ts';
 import {
   hasAutoRule,
   isPolicyInForce,

@@ -1,4 +1,5 @@
 import { stringify } from 'yaml';
+import { whyNotFaithful } from '../../../config/commands/faithful.ts';
 import type { Config } from '../../../config/config.ts';
 import { appendInYaml, setInYaml, yamlValueOf } from '../../../config/edit-yaml.ts';
 import { pathNameOf } from '../../../config/reviewed-texts.ts';
@@ -10,7 +11,6 @@ import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { CliError } from '../../io.ts';
 import { readUserFile } from '../../user-file.ts';
 import { changedMeanwhile } from './decide-command.ts';
-import { whyNotFaithful } from './faithful.ts';
 import { writeConfig } from './replace-file.ts';
 import type { Outcome, ReviewSession } from './session.ts';
 import { signAccepted } from './signature.ts';

@@ -1,5 +1,6 @@
 import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { whyNotFaithful } from '../../../config/commands/faithful.ts';
 import type { Config } from '../../../config/config.ts';
 import { deleteInYaml, setInYaml } from '../../../config/edit-yaml.ts';
 import { parseProfile, profileFilesIn } from '../../../config/profile-files.ts';
@@ -8,7 +9,6 @@ import { CliError, exitCodes } from '../../io.ts';
 import { localPersonId } from '../../local-person.ts';
 import { readUserFile } from '../../user-file.ts';
 import { changedMeanwhile } from './decide-command.ts';
-import { whyNotFaithful } from './faithful.ts';
 import { replaceFile, writeConfig } from './replace-file.ts';
 import type { Outcome, ReviewSession } from './session.ts';
 import { signAccepted } from './signature.ts';

@@ -1,14 +1,14 @@
 import { posix } from 'node:path';
 import { redactText } from '../../../agent/knowledge/redact.ts';
+import { whyNotFaithful } from '../../../config/commands/faithful.ts';
 import type { ContainerSetup } from '../../../model/investigation/container-setup.ts';
 import { t } from '../../../model/messages/language.ts';
-import { escapeForDisplay } from '../../../model/text.ts';
 
 /* Why a command that a model wrote is not shown to the owner. These checks stop accidents; the boundary is the person. */
 
 /** Null if the owner would see exactly this text. */
 export function whyNotShown(text: string): string | null {
-  if (escapeForDisplay(text, text.length) !== text) return t`it contains a line break or another control character`;
+  if (text.includes('\n') || whyNotFaithful(text)) return t`it contains a line break or another control character`;
   const redacted = redactText(text);
   if (redacted === text) return null;
   const at = [...redacted].findIndex((character, index) => character !== text[index]);

@@ -4,6 +4,8 @@ import { controlOf, unknownHostIn, whyNotShown } from '../../../daemon/drafts/co
 test.each([
   ['echo a\nrm -r /data', false],
   ['echo \u202etxt.exe', false],
+  ['rm\u00a0-r', false],
+  ['echo a\tb', false],
   ['psql postgres://app:hunterhunter@db/app', false],
   ['mail ann@example.com', false],
   ['curl http://10.1.2.3/', false],

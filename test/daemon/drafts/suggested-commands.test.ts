@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { writtenEntry } from '../../../cli/commands/review/commands-file.ts';
-import { whyCommandNotFaithful } from '../../../cli/commands/review/faithful.ts';
+import { whyCommandNotFaithful } from '../../../config/commands/faithful.ts';
 import { commandsSchema } from '../../../config/commands/schema.ts';
 import { builtInProfiles } from '../../../config/profile-files.ts';
 import type { StackService } from '../../../daemon/discovery/stack.ts';

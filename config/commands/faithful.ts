@@ -1,7 +1,7 @@
-import type { CommandEntry } from '../../../config/commands/schema.ts';
-import { t } from '../../../model/messages/language.ts';
-import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
-import { escapeKeepingNewlines } from '../../../model/text.ts';
+import { t } from '../../model/messages/language.ts';
+import { withoutSecrets } from '../../model/secrets/secret-patterns.ts';
+import { escapeKeepingNewlines } from '../../model/text.ts';
+import type { CommandEntry } from './schema.ts';
 
 /** Characters that look like a space or like nothing, and are neither to a program. */
 const disguised = /(?! )\p{Zs}|\p{Default_Ignorable_Code_Point}/u;
