@@ -26,6 +26,13 @@ function seemsToSchedule(workload: Workload, process: InstanceProfile | undefine
   );
 }
 
+/**
+ * A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role. One that a person
+ * has confirmed gives way to no guess, which `init` made without it.
+ */
+export const yieldsToRole = ({ draft }: Profile, { isDeclaredStateless, isRoleGuessed }: Workload): boolean =>
+  Boolean(draft && isDeclaredStateless && !(draft.confirmedBy && isRoleGuessed));
+
 /** Returns a function that adds to an engine's workloads what their programs say. An unchanged part gives the same object. */
 export const programMarker = memoizeWeak((profiles: readonly Profile[]) =>
   memoizeWeak((part: InventoryPart): InventoryPart => {
@@ -33,10 +40,7 @@ export const programMarker = memoizeWeak((profiles: readonly Profile[]) =>
     const workloads = part.workloads?.map((workload): Workload => {
       const own = clues.get(workload.id);
       const programs = recognize(profiles, own ?? {});
-      // A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role.
-      const isDataStore = programs.some(
-        ({ holdsData, draft }) => holdsData && !(draft && workload.isDeclaredStateless),
-      );
+      const isDataStore = programs.some((program) => program.holdsData && !yieldsToRole(program, workload));
       const isSingleton =
         programs.some(({ runsOnceWith }) => runsOnceWith.some((word) => own?.switches?.includes(word))) ||
         seemsToSchedule(workload, own);

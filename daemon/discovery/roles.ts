@@ -53,7 +53,7 @@ function roleOf(
   const callees = services.filter((other) => calleesOf(scope.topology, id).includes(other.id));
   // A draft describes a program, which may also run the scripts of that store's clients.
   const isDraftOfCallee = ({ name, draft }: StackService['programs'][number]) =>
-    draft && callees.some((callee) => callee.programs.some((program) => program.name === name));
+    draft && !draft.confirmedBy && callees.some((callee) => callee.programs.some((program) => program.name === name));
   const isPublished = instanceProfilesOf(scope, id).some(({ published }) => published.length > 0);
   if (programs.some(isDraftOfCallee) && !isPublished && callersOf(scope.topology, id).length === 0) {
     const { isDataStore: _, ...client } = workload;

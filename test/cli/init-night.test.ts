@@ -83,7 +83,7 @@ test.each([
   expect(config.roles.app).toBe(role);
 });
 
-test('a drafted store is a worker only where it is the client of a store that runs the same program', async () => {
+test('a model’s claim that a program holds data changes no role before the review', async () => {
   const message = { role: 'assistant', content: '{"claims":[{"kind":"data","inMemory":false}]}' };
   await using model = createServer((_, response) => {
     response.writeHead(200, { 'content-type': 'application/json', connection: 'close' });
@@ -97,9 +97,10 @@ test('a drafted store is a worker only where it is the client of a store that ru
   };
   const url = `http://127.0.0.1:${(model.address() as AddressInfo).port}/v1`;
   const { config, stdout } = await initFor(services, 'autonomous', `--learn --llm ${url} --model m`);
-  expect(config.roles).toEqual({ ledger: 'storage', rater: 'worker', relay: 'storage' });
+  expect(config.roles).toEqual((await initFor(services)).config.roles);
+  expect(stdout).toMatch(/ok +data .*by the model/);
   expect(stdout).toMatch(/^rater .*unattended: start, undo/m);
-  expect(stdout).toMatch(/^relay .*unattended: start$/m);
+  expect(stdout).toMatch(/^relay .*unattended: start, undo/m);
 });
 
 test('init trusts a log where nothing else counts, and says what then runs unattended', async () => {

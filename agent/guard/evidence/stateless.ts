@@ -20,7 +20,7 @@ import { trustedSlisOf } from '../../analyze/slis/bad-work.ts';
 import { trustLevelOfIntegration } from '../../integration.ts';
 import { areRequestsDrafted } from '../../monitor/drafted-profiles.ts';
 import { profiledIn } from '../../monitor/match-members.ts';
-import { describingWordsOf } from '../../monitor/program-facts.ts';
+import { describingWordsOf, yieldsToRole } from '../../monitor/program-facts.ts';
 import { lookKey } from '../../monitor/recent-looks.ts';
 import { queuesReadBy } from '../../monitor/topology.ts';
 import { isUndoEffect } from '../effects.ts';
@@ -135,7 +135,7 @@ export function judgeRole(workload: Workload, scope: ServiceScope, clues: RoleCl
     return decided(role, phrase('its owner has set its role'));
   const recognized = processes.flatMap((process) => recognize(scope.monitor.programs.profiles, process));
   // A draft cannot tell a store from a client that runs on the same program, so it gives way to a declared role.
-  const { programs = recognized.filter(({ draft }) => !(draft && workload.isDeclaredStateless)) } = clues;
+  const { programs = recognized.filter((program) => !yieldsToRole(program, workload)) } = clues;
   const store = storeAmong(programs, processes);
   if (store !== undefined || workload.isDataStore)
     return decided('storage', phrase('it runs the data store {0}'), store ?? id);
