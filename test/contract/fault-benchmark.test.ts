@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import {
   cpSync,
-  globSync,
   mkdirSync,
   mkdtempDisposableSync,
   readdirSync,
@@ -24,7 +23,6 @@ import { fillSmallDisk, mountSmallDisk } from '../../bench/faults/small-disk.ts'
 import { loadStack } from '../../bench/faults/stack.ts';
 import { copyStack, type StackCopy } from '../../bench/faults/stack-copy.ts';
 import { openOperatorShell } from '../../bench/faults/trials/operator-shell.ts';
-import { setInYaml } from '../../config/edit-yaml.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 import { canRun } from '../servers/availability.ts';
 
@@ -35,13 +33,11 @@ const bench = (...args: string[]) =>
     encoding: 'utf8',
   });
 
-function replayWithDrafts(choice: readonly string[], sample: readonly string[], isConfirmed = false) {
+function replayWithDrafts(choice: readonly string[], sample: readonly string[]) {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'homeostat-drafts-'));
   const [replies, drafts] = [join(folder.path, 'replies'), join(folder.path, 'drafts')];
   cpSync(join(import.meta.dirname, '../../bench/faults/replies'), replies, { recursive: true });
   expect(bench(...choice, '--draft', drafts, '--answers', replies).stdout).toContain('(by the model)');
-  for (const file of isConfirmed ? globSync(join(drafts, '**/profile.yaml')) : [])
-    writeFileSync(file, setInYaml(readFileSync(file, 'utf8'), ['draft', 'confirmed'], true));
   const only = sample.map((id) => `--only=${id}`);
   return JSON.parse(bench(...choice, '--generic-profiles', '--with-drafts', drafts, '-o', 'json', ...only).stdout);
 }
@@ -77,8 +73,8 @@ describe.runIf(canRun('prometheus'))('the replay of real faults', () => {
   it.each([
     ['mail', ['01-hung-milter', '05-freeze-postgres']],
     ['airflow', ['14-freeze-airflow-worker']],
-  ])('blames no exporter of %s with a model’s confirmed drafts', { timeout: 600_000 }, (name, sample) => {
-    expect(replayWithDrafts([name], sample, true)).toMatchObject({ located: sample.length, falseIncidents: 0 });
+  ])('blames no exporter of %s with the profiles that a model drafted', { timeout: 600_000 }, (name, sample) => {
+    expect(replayWithDrafts([name], sample)).toMatchObject({ located: sample.length, falseIncidents: 0 });
   });
 
   it.each([
