@@ -43,7 +43,7 @@ const lineCharsMax = 900;
 /** For the headings, and the lines that say what was left out. */
 const headingsChars = 900;
 
-/** `chars` is a section's budget. If all are full and the menu is long, each gives up the same share. */
+/** `chars` is a section's budget. If all are full and the menu is long, each budget shrinks by the same share. */
 const sections = [
   { heading: 'WORK', chars: 2_600, write: workSection, empty: 'Nothing is known.' },
   {
@@ -92,11 +92,11 @@ function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
     const facts = section.write(scope).map((fact) => ({ ...fact, text: safeLine(fact.text) }));
     return { ...section, facts, wanted: Math.min(section.chars, sum(facts.map(charsOfFact))) };
   });
-  const share = Math.min(1, room / sum(written.map(({ wanted }) => wanted)));
+  const share = shareOfBudgets(written, room);
   let number = 0;
   const shown = written.filter(({ facts, empty }) => facts.length > 0 || empty !== null);
-  const parts = shown.map(({ heading, facts, empty, wanted }) => {
-    const kept = fitting(facts, share * wanted, charsOfFact).sort((a, b) => (a.place ?? 0) - (b.place ?? 0));
+  const parts = shown.map(({ heading, facts, empty, chars }) => {
+    const kept = fitting(facts, share * chars, charsOfFact).sort((a, b) => (a.place ?? 0) - (b.place ?? 0));
     const leftOut = facts.length - kept.length;
     return [
       heading,
@@ -107,6 +107,14 @@ function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
   });
   const all = [opening, ...parts, ...(menuLines.length > 0 ? [[menuHeading, ...menuLines]] : [])];
   return { text: `${all.map((lines) => lines.join('\n')).join('\n\n')}\n`, menu };
+}
+
+/** The share of its budget that each section may use. One that needs less keeps all its lines, and leaves the rest to the others. */
+function shareOfBudgets(all: readonly { readonly chars: number; readonly wanted: number }[], room: number): number {
+  const share = Math.min(1, room / sum(all.map(({ chars }) => chars)));
+  const [whole, cut] = [true, false].map((fits) => all.filter(({ chars, wanted }) => wanted <= share * chars === fits));
+  if (!whole?.length || !cut?.length) return share;
+  return shareOfBudgets(cut, room - sum(whole.map(({ wanted }) => wanted)));
 }
 
 const charsOf = (lines: readonly string[]): number => sum(lines.map(({ length }) => length + 1));

@@ -95,4 +95,6 @@ test('when everything is wrong everywhere, the brief keeps its size and says wha
   expect(text.length).toBeLessThanOrEqual(briefCharsMax);
   expect(text).toMatch(/69 workloads are left out.*\(\d+ less important lines are left out\)/s);
   expect(menu).toHaveLength(70);
+  // A section that needs less than its budget gives up nothing.
+  expect(text.split('\n\n').find((part) => part.startsWith('WORKLOADS'))).not.toContain('left out');
 });
