@@ -30,12 +30,14 @@ class Commanded {
   isStandby = false;
   readonly #runner;
   readonly idle;
+  readonly logs;
 
   constructor(setup: StackSetup = {}) {
-    const { watched, idle } = new Night({ countsWork: false, policy: presetPolicy('autonomous@2'), ...setup }, 0);
+    const { watched, idle, logs } = new Night({ countsWork: false, policy: presetPolicy('autonomous@2'), ...setup }, 0);
     const { kernel, shell } = watched;
     this.watched = watched;
     this.idle = idle;
+    this.logs = logs;
     this.#runner = new CommandRunner({
       clock: kernel,
       commands: () => this.commands,
@@ -145,6 +147,25 @@ describe('a probe', () => {
     expect((await night.run(20)).agent.monitor.commands.get('job')?.suspicion).toBeNull();
   });
 
+  test.each([
+    ['fails', true, failed, 1],
+    ['fails', false, failed, 0],
+    ['passes', true, passed, 0],
+  ])('that %s beside good counts and a logged fault, with harm by the model: %s', async (_, harmed, result, pages) => {
+    let night!: Commanded;
+    startWithModel([{ harmed, choices: [] }], {}, {}, (all) => {
+      night = new Commanded(all);
+      return night.watched;
+    });
+    await night.run(400);
+    night.probe = () => result;
+    await night.run(400);
+    night.logs.set('api-1', 'OSError: [Errno 24] Too many open files');
+    await night.run(300);
+    expect(night.incidents.at(-1)).toBe('open');
+    expect([night.watched.actions.length, Math.min(1, night.pages.length)]).toEqual([0, pages]);
+  });
+
   test('of jobs is harm although requests are answered, and confirms the undo of another workload', async () => {
     const night = new Commanded({
       countsWork: true,
@@ -200,6 +221,7 @@ test('an inspection runs once while all is well, again after a change, and repea
   expect((await night.run(65)).count('nodes')).toBe(5);
 
   const brief = night.brief();
+  expect(brief).toMatch(/\(command-job\): BAD .*; good 0, failed \d+$/m);
   expect(brief).toMatch(/probe job in nginx \(the purpose of job\) FAILS.*job 7 is PENDING/);
   expect(brief).toMatch(
     /inspection nodes .*purpose of nodes.*healthy .*: c1 idle; now .*: c1 drained.*\n.*version.*as when/,

@@ -1,6 +1,7 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { harmLastsMs, type Signal } from '../../../model/signal.ts';
 import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
+import { resultsOfSli } from '../../monitor/command-results.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
 import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
@@ -27,7 +28,7 @@ import { onsetMsOf } from './timing.ts';
  * which does not depend on the policy or on any repair.
  * @param signals its raised signals, and the owner's alerts that show the same fault
  * @param isHarmByModel the language model has found that work is harmed. That decides for output that has stopped, and for
- * a measured fault that no SLI shows, but never for log text alone.
+ * a measured fault that no SLI shows, but for log text only beside a probe that fails.
  */
 export function harmSinceMsOf(
   scope: ServiceScope,
@@ -43,6 +44,7 @@ export function harmSinceMsOf(
     onsetMsOf(
       faults.filter((signal) => isHarmByModel && (signal.kind === 'activity-stopped' || !isTextSignal(signal))),
     ),
+    isHarmByModel ? failingProbeSinceMs(scope, faults) : Infinity,
     onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
   );
   // What began before the agent was watching counts from then, so that it has time to start what has crashed.
@@ -54,6 +56,15 @@ export function harmSinceMsOf(
     inheritedSinceMs(scope, tracked),
   );
   return Number.isFinite(sinceMs) ? sinceMs : null;
+}
+
+/** A probe is suspect while counted work looks good, but a count can miss a failure, as an access log does a refused request. */
+function failingProbeSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
+  const probes = slisBeside(scope, workloadsOf(scope, faults)).flatMap((sli) => resultsOfSli(scope.monitor, sli) ?? []);
+  const failing = probes.flatMap(({ suspicion, failingSinceMs }) =>
+    suspicion === 'missing' ? [] : (failingSinceMs ?? []),
+  );
+  return Math.max(Math.min(...failing), onsetMsOf(faults));
 }
 
 /** Conditions and levels are marked as harm after `harmLastsMs` of it, which may have begun before they were raised. */

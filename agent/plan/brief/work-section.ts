@@ -70,8 +70,13 @@ function sliFacts(scope: BriefScope): string[] {
     const remembered = { good: usualPerS * (1 - usual.badRatio), bad: usualPerS * usual.badRatio };
     const before = counted.length > 0 ? ratesOf(counted) : remembered;
     const fromMs = state === 'bad' ? Math.max(scope.now.fromMs, sinceMs) : scope.now.fromMs;
-    const now = ratesOf(stepsIn(scope, sli, { fromMs, toMs: scope.nowMs }));
-    const [good, bad] = (['good', 'bad'] as const).map((kind) => shift({ before: before[kind], now: now[kind] }, '/s'));
+    const steps = stepsIn(scope, sli, { fromMs, toMs: scope.nowMs });
+    const now = ratesOf(steps);
+    // How often a command runs says nothing about the application, so its runs are counted.
+    const runs = sli.isCommand && sumWork(steps);
+    const [good, bad] = (['good', 'bad'] as const).map((kind) =>
+      runs ? runs[kind] : shift({ before: before[kind], now: now[kind] }, '/s'),
+    );
     const verdict =
       state === 'bad' ? `BAD (${reason}), began ${ago(scope, sinceMs)}` : reason ? `${state} (${reason})` : state;
     const limit = sli.cannotConfirm ? '; it cannot show every failure' : '';
