@@ -279,7 +279,12 @@ const isSecurityEvent: Test = (value) =>
 const kinds: Readonly<Record<Observation['kind'], Test>> = {
   metric: isSample,
   log: has({ entity: isEntity, text: isText, pastFromMs: optional(isNumber) }),
-  activity: has({ entity: isEntity, cpuCores: optional(isNumber), ioBytes: optional(isNumber) }),
+  activity: has({
+    entity: isEntity,
+    cpuCores: optional(isNumber),
+    ioBytes: optional(isNumber),
+    cacheBytes: optional(isNumber),
+  }),
   look: has({
     entity: isEntity,
     look: oneOf(lookNames),

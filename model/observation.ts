@@ -197,6 +197,8 @@ export interface ActivityReading extends ObservationBase {
   readonly cpuCores?: number;
   /** Disk and network traffic since its start. */
   readonly ioBytes?: number;
+  /** The page cache that is charged to it. Its growth shows the use of files also where the host counts no disk traffic. */
+  readonly cacheBytes?: number;
   /** Its processes and their threads. */
   readonly threads?: number;
   /** Network traffic since its start. */

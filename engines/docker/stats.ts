@@ -73,7 +73,9 @@ function networkErrors({ networks }: ContainerStats): number {
 
 /** The log of a container is followed for as long as its statistics are, so each frame also vouches for the log. */
 export function containerStatsToActivity(id: string, stats: ContainerStats): ActivityReading {
-  const { read, preread, networks, blkio_stats, pids_stats } = stats;
+  const { read, preread, networks, blkio_stats, pids_stats, memory_stats } = stats;
+  // The names of cgroup v1 and v2.
+  const cacheBytes = memory_stats?.stats?.total_cache ?? memory_stats?.stats?.file;
   const total = (amounts: readonly number[]) => amounts.reduce((all, bytes) => all + (bytes || 0), 0);
   const ofDisks = (blkio_stats?.io_service_bytes_recursive ?? []).filter(({ op }) => /^(read|write)$/i.test(op));
   const links = Object.values(networks ?? {});
@@ -86,6 +88,7 @@ export function containerStatsToActivity(id: string, stats: ContainerStats): Act
     observedAtMs,
     entity: { kind: 'instance', id },
     ioBytes: total(ofDisks.map(({ value }) => value)) + receivedBytes + sentBytes,
+    ...(cacheBytes !== undefined && { cacheBytes }),
     ...(pids_stats?.current && { threads: pids_stats.current }),
     ...(links.length > 0 && { network: { receivedBytes, sentBytes } }),
     ...(fromMs > 0 && { logRead: { fromMs } }),

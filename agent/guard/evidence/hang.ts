@@ -126,14 +126,32 @@ export const usesNoCpu = ofEachInstance((instance, given) => {
   );
 });
 
-/** The present rate of an instance's I/O; NaN if that is not measured. */
-function bytesPerSOf(instance: Instance, given: EvidenceCase): number {
-  const totals = readingsOf(instance, given).flatMap(({ observedAtMs: atMs, ioBytes: value }) =>
+/** How fast a figure of an instance has moved in the quiet period, by the steps that count; NaN if it is not measured. */
+function movementPerS(
+  instance: Instance,
+  given: EvidenceCase,
+  figure: 'ioBytes' | 'cacheBytes',
+  counted: (step: number) => number,
+): number {
+  const all = readingsOf(instance, given).flatMap(({ observedAtMs: atMs, [figure]: value }) =>
     value === undefined ? [] : { atMs, value },
   );
-  const recent = quietPeriodOf(totals, instance, given.nowMs);
+  const recent = quietPeriodOf(all, instance, given.nowMs);
   const [first, last] = [recent[0], recent.at(-1)];
-  return first && last ? (Math.abs(last.value - first.value) * secondMs) / (last.atMs - first.atMs) : Number.NaN;
+  const moved = sum(recent.map(({ value }, index) => counted(value - (recent[index - 1]?.value ?? value))));
+  return first && last ? (moved * secondMs) / (last.atMs - first.atMs) : Number.NaN;
+}
+
+/**
+ * The present rate of an instance's I/O; NaN if that is not measured. Many hosts count no disk traffic for a container, so
+ * the growth of its page cache counts too. In one that is stopped, only a health check or an inspection can have read files.
+ */
+function bytesPerSOf(instance: Instance, given: EvidenceCase): number {
+  const cached = movementPerS(instance, given, 'cacheBytes', (step) => Math.max(0, step));
+  return Math.max(
+    movementPerS(instance, given, 'ioBytes', Math.abs),
+    isFoundStopped(instance, given) ? 0 : cached || 0,
+  );
 }
 
 export const movesNoData = ofEachInstance((instance, given) => {

@@ -141,6 +141,18 @@ test('an engine that gives no answer withdraws no grant', () => {
   expect(new Set(night.verdicts().flatMap(({ evidence, decisionId }) => (evidence ? decisionId : []))).size).toBe(2);
 });
 
+test.each(['autonomous@1', 'autonomous@2'])(
+  'under %s, a growing page cache shows a long task where no disk traffic is counted, and a shrinking one does not',
+  (preset) => {
+    const night = new Night({ policy: presetPolicy(preset) }).freeze('api');
+    night.caching.add('api-1');
+    expect(night.run(200).watched.actions, storyOf(night)).toEqual([]);
+    expect(unmetIn(night)).toContain(preset === 'autonomous@1' ? 'no-io' : 'no-long-task');
+    night.caching.clear();
+    expect(night.run(60).watched.actions, storyOf(night)).toEqual(['instance.restart api-1']);
+  },
+);
+
 test('a guessed restart stops asking once the hang is proven', () => {
   const night = new Night({ without: /tax call/ });
   const workers = ['worker-1', 'worker-2', 'worker-3'];

@@ -1,6 +1,10 @@
 import type { ContainerStats } from 'dockerode';
 import { expect, test } from 'vitest';
-import { containerStatsToReadings, containerStatsToSamples } from '../../../engines/docker/stats.ts';
+import {
+  containerStatsToActivity,
+  containerStatsToReadings,
+  containerStatsToSamples,
+} from '../../../engines/docker/stats.ts';
 
 const MiB = 2 ** 20;
 
@@ -52,4 +56,9 @@ test('gives no samples for a stopped container, and no CPU sample without a prev
   const first = { ...frame({ cpuMs: 250 }), preread: '0001-01-01T00:00:00Z' };
   expect(sampleOf('cpu.utilization', first)).toBeUndefined();
   expect(sampleOf('memory.usage', first)).toBe(0);
+});
+
+test.each([{ total_cache: 4_096, cache: 1 }, { file: 4_096 }])('the page cache is read from %o', (stats) => {
+  const frame = { read: '2027-01-04T12:00:00Z', memory_stats: { stats } } as never;
+  expect(containerStatsToActivity('api-1', frame)).toMatchObject({ cacheBytes: 4_096, ioBytes: 0 });
 });
