@@ -37,7 +37,10 @@ export function lateRecoveryMsOf(
     const steps = workStepsOf(scope, sli).filter(({ toMs }) => toMs > sinceMs);
     const startMs = isUnchecked ? allowedMs.unchecked : isOwn(attempt) ? promptMs : allowedMs.callers;
     if (attempt.before.reason === 'stalled') {
-      const idleMs = (steps.find(({ good }) => good > 0)?.fromMs ?? sinceMs) - Math.max(sinceMs, steps[0]?.fromMs ?? 0);
+      // A replica may finish a first batch, and then stall as before.
+      const worked = steps.filter(({ good }) => good > 0);
+      const fromMs = Math.max(sinceMs, steps[0]?.fromMs ?? 0);
+      const idleMs = Math.max(0, ...worked.map((step, index) => step.fromMs - (worked[index - 1]?.toMs ?? fromMs)));
       const jobMs = vitalsBefore(scope, sli.workloadId, attempt.before.sinceMs).durationMs || 0;
       return idleMs > startMs + jobMs + usual.pauseMs ? idleMs : null;
     }
