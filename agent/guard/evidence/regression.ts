@@ -37,6 +37,7 @@ import {
   wholeSeconds,
 } from './evidence-case.ts';
 import { signOfActivity } from './hang.ts';
+import { storeFaultsLoggedBy } from './store-faults.ts';
 import {
   ofEachChange,
   rolloutTimesOf,
@@ -310,18 +311,12 @@ function lostWork(change: UndoneChange, id: string, given: EvidenceCase): Statem
   return now?.state === 'bad' && early?.state === 'bad' ? now.why : undefined;
 }
 
-/** An undo would hardly cure it. The lines count before they have lasted long enough to raise a signal. */
-const logsNoStoreFault = ofEachWorkload((id, { monitor, nowMs }) => {
-  const fault = monitor.programs.services
-    .get(`workload/${id}`)
-    ?.runs.values()
-    .find(
-      ({ rule: { profile, role, blames, heldByClients }, last }) =>
-        profile.holdsData && role === 'fault' && blames === 'program' && !heldByClients && nowMs - last.atMs < recentMs,
-    );
+/** An undo would hardly cure it. A mere symptom, such as a query that times out, may well come from the change. */
+const logsNoStoreFault = ofEachWorkload((id, given) => {
+  const fault = storeFaultsLoggedBy(id, given).find(({ role }) => role === 'fault');
   return fault === undefined
     ? met(phrase('{0} logs no known fault of a data store'), id)
-    : unmet(phrase('{0} logs a fault of a data store: {1}'), id, fault.rule.id);
+    : unmet(phrase('{0} logs a fault of a data store: {1}'), id, fault.id);
 });
 
 const hadNoDependencyOutage = ofEachChange(({ targetId, atMs }, given) => {

@@ -24,6 +24,7 @@ import {
   unobserved,
   wholeSeconds,
 } from './evidence-case.ts';
+import { storeFaultsLoggedBy } from './store-faults.ts';
 import { whyQueuesUnconfirmed } from './unconfirmed.ts';
 
 export const isHarmMeasured: ConditionTest = (given) => {
@@ -135,6 +136,12 @@ function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTes
       reached.has(callerId) && !reached.has(calleeId) && readReplicas(given, calleeId, false).state === 'bad',
   );
   if (lost) return unmet(phrase('it depended on {0}, which is gone'), lost.calleeId);
+  // Both must log it. Any user may get text into one log, and a caller that hangs with a lock logs nothing.
+  const ofCallees = [...reached].flatMap((callee) => (callee === id ? [] : storeFaultsLoggedBy(callee, given)));
+  const suffered = storeFaultsLoggedBy(id, given).find(
+    (rule) => rule.role !== 'explanation' && ofCallees.includes(rule),
+  );
+  if (suffered) return unmet(phrase('{0} logs a fault of a data store: {1}'), id, suffered.id);
   const [faulty] = faultyDependencies(given.topology, [id], {
     signals: given.signals,
     measure: (needed) => faultOfDependency(needed, given, isSilent),

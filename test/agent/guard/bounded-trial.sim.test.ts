@@ -416,3 +416,14 @@ describe('the only replica of a light service that finishes nothing', () => {
     expect(stall(traffic, failsItsCheck).watched.actions[0]).toBe('instance.restart api-1');
   });
 });
+
+test.each([
+  [['api-1', 'db-1'], []],
+  [['api-1'], ['instance.restart api-1']],
+  [['db-1'], ['instance.restart api-1']],
+])('if %j log that queries time out, a failing health check leads to %j', (loggers, actions) => {
+  const night = new Night({ policy });
+  for (const id of loggers) night.logs.set(id, 'ERROR:  canceling statement due to statement timeout');
+  expect(night.freeze('api').run(200).watched.actions).toEqual(actions);
+  if (actions.length === 0) expect(unmetIn(night).join('\n')).toMatch(/dependencies: .*postgresql-statement-timeout/);
+});
