@@ -75,7 +75,8 @@ function networkErrors({ networks }: ContainerStats): number {
 export function containerStatsToActivity(id: string, stats: ContainerStats): ActivityReading {
   const { read, preread, networks, blkio_stats, pids_stats, memory_stats } = stats;
   // The names of cgroup v1 and v2.
-  const cacheBytes = memory_stats?.stats?.total_cache ?? memory_stats?.stats?.file;
+  const { total_cache, file }: { total_cache?: number; file?: number } = memory_stats?.stats ?? {};
+  const cacheBytes = total_cache ?? file;
   const total = (amounts: readonly number[]) => amounts.reduce((all, bytes) => all + (bytes || 0), 0);
   const ofDisks = (blkio_stats?.io_service_bytes_recursive ?? []).filter(({ op }) => /^(read|write)$/i.test(op));
   const links = Object.values(networks ?? {});
