@@ -45,5 +45,7 @@ test.each([
     const { monitor } = stackWith(decision, { roles: { relay: 'worker' }, guessedRoles }).joined;
     const topology = topologyOf(monitor.inventory ?? expect.unreachable());
     expect(holdsNoData('shop-relay', { monitor, topology, nowMs: 0 }).holds).toBe(holds);
+    const deleted = holdsNoData('shop-deleted', { monitor, topology, nowMs: 0 });
+    expect(deleted).toMatchObject({ holds: false, why: { values: { template: '{0} no longer exists' } } });
   },
 );

@@ -212,17 +212,18 @@ export function holdsNoData(
   countsRequests = measuresOf(id, scope).requests,
 ): ConditionResult {
   const workload = scope.topology.workloads.get(id);
+  if (workload === undefined) return unmet(phrase('{0} no longer exists'), id);
   const clues = {
     countsRequests: countsRequests && !areRequestsDrafted(scope.monitor, id, answersRequests(scope, id)),
   };
-  const judged = workload && judgeRole(workload, scope, clues);
-  if (judged?.role === null)
+  const judged = judgeRole(workload, scope, clues);
+  if (judged.role === null)
     return (judged.doubt === 'work' ? unobserved : unmet)(
       phrase('the role of {0} is undecided, because {1}; set it with homeostat review'),
       id,
       judged.why,
     );
-  return judged && isStatelessRole(judged.role)
+  return isStatelessRole(judged.role)
     ? met(phrase('{0} holds no data, because {1}'), id, judged.why)
     : unmet(phrase('{0} is a data store'), id);
 }
