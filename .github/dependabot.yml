@@ -20,9 +20,10 @@ updates:
         update-types: [minor, patch]
         exclude-patterns: ['@aws-sdk/*', '@smithy/*', langchain, '@langchain/*', openai, '@opentelemetry/*', vitest, '@vitest/*']
     ignore:
-      # The bundled Node.js and its types stay on one major version.
-      - dependency-name: node-*
+      # Version 5 refuses YAML that Ansible reads.
+      - dependency-name: js-yaml
         update-types: ['version-update:semver-major']
+      # The types are those of the oldest supported Node.js.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions

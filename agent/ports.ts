@@ -117,8 +117,7 @@ export interface PastTime {
 }
 
 export type HistoryResult<Found> =
-  | { readonly ok: true; readonly found: Found }
-  | { readonly ok: false; readonly why: string; readonly fix: string };
+  { readonly ok: true; readonly found: Found } | { readonly ok: false; readonly why: string; readonly fix: string };
 
 export interface HistoryCoverage {
   readonly fromMs: number;

@@ -51,8 +51,7 @@ export function apiTokenFilePath(stateDir: string): string {
 }
 
 export type TokenReadResult =
-  | { readonly ok: true; readonly tokens: readonly ApiToken[] }
-  | { readonly ok: false; readonly problem: Problem };
+  { readonly ok: true; readonly tokens: readonly ApiToken[] } | { readonly ok: false; readonly problem: Problem };
 
 /** The token file is unusable, so no caller can authenticate with a token. */
 export class TokenFileError extends Error {

@@ -278,7 +278,7 @@ export function erasureRecord(
 function eraseContent(database: DatabaseSync, [fromSeq, toSeq]: readonly [number, number]): void {
   const remove = database.prepare('DELETE FROM rows WHERE seq BETWEEN ? AND ?');
   const insert = database.prepare('INSERT INTO rows (seq, at_ms, record, content_hash, hash) VALUES (?, ?, ?, ?, ?)');
-  for (let next = fromSeq; next <= toSeq; ) {
+  for (let next = fromSeq; next <= toSeq;) {
     const rows = [...Iterator.from(storedRows(database, next)).take(Math.min(5_000, toSeq + 1 - next))].filter(
       ({ seq }) => seq <= toSeq,
     );

@@ -110,7 +110,7 @@ export async function transferStateToFolder(
   using opened = new DisposableStack();
   const lease = opened.adopt(openSqliteLease(files.lease), (one) => one.close());
   opened.defer(() => lease.release(holder));
-  for (let epoch = -1; epoch < source.epoch; ) {
+  for (let epoch = -1; epoch < source.epoch;) {
     lease.release(holder);
     const grant = lease.acquire(holder, 3_600_000, Date.now());
     if (grant === null) throw new JournalError('STORE_FOLDER_IN_USE', stateDir);

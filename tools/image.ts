@@ -1,7 +1,7 @@
 /**
  * `npm run image [-- --out FOLDER --key FILE --onnx --aws --ssh]` builds the container image archive and its SBOM. The
  * build is reproducible, and needs no registry or container engine.
- * The image holds the built program, the Node.js binary from npm and its system libraries.
+ * The image holds the built program, the Node.js that runs this script and its system libraries.
  * `--key` signs the image and the SBOM.
  * `--ssh` builds the variant for the `hosts` integration. It adds this machine's `ssh`, and `sh` for ProxyJump and
  * ProxyCommand.
@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 const root = join(import.meta.dirname, '..');
 const readJson = (file: string) => JSON.parse(readFileSync(join(root, file), 'utf8'));
 const { version, files } = readJson('package.json') as { version: string; files: string[] };
-const node = join(root, `node_modules/node-linux-${process.arch}/bin/node`);
+const node = process.execPath;
 const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 28 });
 const digestOf = (file: string): string => hash('sha256', readFileSync(file));
@@ -86,7 +86,9 @@ function packBase(folder: string, archive: string): string {
   write('bin/homeostat', "#!/bin/node\nimport('/app/dist/cli/main.js');\n", 0o755);
   cpSync(node, join(folder, 'bin/node'));
   for (const tool of extraBinaries) cpSync(realpathSync(tool), join(folder, 'bin', basename(tool)));
-  for (const library of libraries) cpSync(realpathSync(library), join(folder, library));
+  // The image has no ld.so.cache, so the libraries go where the loader always looks. Only the loader keeps its path.
+  const placeOf = (library: string) => (basename(library).startsWith('ld-') ? library : `usr/lib/${basename(library)}`);
+  for (const library of libraries) cpSync(realpathSync(library), join(folder, placeOf(library)));
   return pack(folder, archive, '.');
 }
 

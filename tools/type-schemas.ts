@@ -1,7 +1,7 @@
 /** JSON Schemas derived from TypeScript types by the compiler. `node tools/reference.ts` writes them. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { API, type Checker, SymbolFlags, type Type, TypeFlags } from 'typescript/unstable/sync';
+import { API, type Checker, SymbolFlags, type Type, TypeFlags } from 'typescript/sync';
 
 const root = join(import.meta.dirname, '..');
 
@@ -86,7 +86,7 @@ export function typeSchemas(): Record<string, string> {
   const api = new API({ cwd: root });
   try {
     const config = join(root, 'tsconfig.build.json');
-    const { checker, program } = api.updateSnapshot({ openProjects: [config] }).getProject(config)!;
+    const { checker, program } = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!;
     return Object.fromEntries(
       sources.map(({ target, file, name }) => {
         const module = checker.getSymbolAtLocation(program.getSourceFile(join(root, file))!)!;

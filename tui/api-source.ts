@@ -141,7 +141,7 @@ class ApiSource implements TuiDataSource {
     }
   }
 
-  async #readRows(stream: ReadableStream<Uint8Array>): Promise<void> {
+  async #readRows(stream: NonNullable<Response['body']>): Promise<void> {
     const parser = createParser({
       onEvent: ({ id, event, data }) => {
         if (event === 'state') [this.#knowledge, this.#stateSeq, this.#rows] = [parseKnowledge(data), Number(id), []];

@@ -19,8 +19,7 @@ const schema = z.strictObject({
 });
 
 type ParsedKeys =
-  | { readonly ok: true; readonly keymap: Keymap }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly keymap: Keymap } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
  * Applies a user's key bindings to the default keymap. A rebound key loses its default action; keys in dialogs are not

@@ -39,8 +39,7 @@ export function looksLikeProposalStep(arg: string): boolean {
 }
 
 export type ParsedSteps =
-  | { readonly ok: true; readonly steps: readonly ProposedStep[] }
-  | { readonly ok: false; readonly message: string };
+  { readonly ok: true; readonly steps: readonly ProposedStep[] } | { readonly ok: false; readonly message: string };
 
 /**
  * Parses typed steps: `ACTION:TARGET[:VALUE]`, or a candidate action's id with an optional value. The agent validates

@@ -231,7 +231,7 @@ function renderScreen(
   { names }: WebSessions,
   screen: WebScreen,
   about: string,
-  query: Record<string, string> = {},
+  query: Record<string, string | undefined> = {},
 ): RenderedScreen & { readonly leadingId: IncidentId | undefined } {
   const [knowledge, status, nowMs] = [agent.knowledge(), agent.status(), clock.nowMs()];
   const situation = situationOf(agent);

@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - id: list
         run: |
           day=$(LC_ALL=C date -u +%a | tr '[:upper:]' '[:lower:]')

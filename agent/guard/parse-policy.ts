@@ -9,8 +9,7 @@ import { compilePolicy } from '../policy/policy-reader.ts';
 import { runPolicyTests } from './policy-analysis/policy-tests.ts';
 
 export type ParsedPolicy =
-  | { readonly ok: true; readonly policy: Policy }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly policy: Policy } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /**
  * Parses, validates and compiles a policy file, and runs its inline tests. All errors are reported together, each with

@@ -159,7 +159,7 @@ export function lastGoodVersionOf(knowledge: Knowledge, { id, version, previousV
   const rejected = rejectedVersionsOf(knowledge, id);
   const ofOutage = versionsOfOutage(knowledge, id);
   const passed = new Set([version]);
-  for (let candidate = previousVersion; candidate !== null && !passed.has(candidate); ) {
+  for (let candidate = previousVersion; candidate !== null && !passed.has(candidate);) {
     const rejection = rejected.get(candidate);
     if (rejection?.standing !== 'bad' && !ofOutage.has(candidate)) return candidate;
     passed.add(candidate);

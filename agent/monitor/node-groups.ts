@@ -10,13 +10,7 @@ import { indexInventory } from './inventory-index.ts';
  * - `unjoined`: it is new and did not become a ready node in time
  */
 export type NodeGroupMemberPhase =
-  | 'joining'
-  | 'joined'
-  | 'unmatched'
-  | 'unjoined'
-  | 'parked'
-  | 'failed'
-  | 'terminating';
+  'joining' | 'joined' | 'unmatched' | 'unjoined' | 'parked' | 'failed' | 'terminating';
 
 interface JoinRule {
   readonly joinWithinMs: number;

@@ -20,8 +20,7 @@ export interface RecurringWindow extends Pick<PolicyWindow, 'spanAt'> {
 }
 
 export type CompiledCronWindow =
-  | ({ readonly ok: true } & RecurringWindow)
-  | { readonly ok: false; readonly message: string };
+  ({ readonly ok: true } & RecurringWindow) | { readonly ok: false; readonly message: string };
 
 /**
  * Compiles a cron expression into spans of `durationMs`. Daylight saving time shifts a span's start but never its

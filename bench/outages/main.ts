@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 export function runOutageBench(args: readonly string[]): number {
   // CI has just built, and other tests run from dist/ meanwhile.
   const isBuilt = process.env.HOMEOSTAT_CI === '1';
-  if (!isBuilt && spawnSync(process.execPath, ['tools/build.mjs'], { cwd: root, stdio: 'inherit' }).status !== 0)
+  if (!isBuilt && spawnSync(process.execPath, ['tools/build.ts'], { cwd: root, stdio: 'inherit' }).status !== 0)
     return 1;
   // Keep the path short: a socket path is limited to 107 characters, and Docker appends to this one.
   const folder = mkdtempSync(join(tmpdir(), 'outages-'));

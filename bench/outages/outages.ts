@@ -28,7 +28,7 @@ const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve,
 
 /** Waits for a condition, and gives up silently after `ms`. */
 async function waitAtMost(ms: number, happened: () => boolean): Promise<void> {
-  for (const untilMs = Date.now() + ms; !happened() && Date.now() < untilMs; ) await pause(250);
+  for (const untilMs = Date.now() + ms; !happened() && Date.now() < untilMs;) await pause(250);
 }
 
 const kill = (...containers: string[]) => signalContainers('SIGKILL', containers);

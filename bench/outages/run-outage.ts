@@ -68,7 +68,7 @@ export async function runOutage(
 
 /** @returns the time since which the cluster has been healthy, or null if it was not healthy by the deadline */
 async function untilHealthy(deadlineMs: number): Promise<number | null> {
-  for (let sinceMs: number | null = null; ; ) {
+  for (let sinceMs: number | null = null; ;) {
     const nowMs = Date.now();
     const isHealthy = unhealthyContainers().length === 0 && readOrderStats().waitingMs < waitingMaxMs;
     sinceMs = isHealthy ? (sinceMs ?? nowMs) : null;

@@ -22,7 +22,7 @@ export function minimizeFailingChaosTest(
   violationsWithout: (without: readonly ExcludedFaultId[]) => readonly string[],
 ): MinimizedChaosTest {
   let shrunk: MinimizedChaosTest = { seed, without: [], left: generateRandomChaosTest(seed).cuts, what };
-  for (let shrank = true; shrank; ) {
+  for (let shrank = true; shrank;) {
     shrank = false;
     for (const part of shrunk.left) {
       const without = [...shrunk.without, part];

@@ -169,7 +169,7 @@ function leastAmounts(most: Amounts, works: (amounts: Amounts) => boolean): Amou
   };
   leaveOut([...most.keys()]);
   for (const [id, amount] of best)
-    for (let [low, high] = [0, amount]; high - low > 1; ) {
+    for (let [low, high] = [0, amount]; high - low > 1;) {
       const middle = (low + high) >> 1;
       if (lower([id], middle)) high = middle;
       else low = middle;

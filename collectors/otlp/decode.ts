@@ -10,8 +10,7 @@ export type OtlpEncoding = 'json' | 'protobuf';
 
 /** The content of an OTLP request, or the reason why it is malformed. */
 export type OtlpDecodeResult<Content> =
-  | { readonly ok: true; readonly content: Content }
-  | { readonly ok: false; readonly why: string };
+  { readonly ok: true; readonly content: Content } | { readonly ok: false; readonly why: string };
 
 /** Decodes an OTLP request. Never throws on malformed input. */
 export type OtlpDecoder<Content> = (bytes: Uint8Array, encoding: OtlpEncoding) => OtlpDecodeResult<Content>;

@@ -29,7 +29,7 @@ export function parsePrometheusExposition(
   { isOpenMetrics, wanted, most }: { isOpenMetrics: boolean; wanted: (name: string) => boolean; most: number },
 ): ExpositionSample[] {
   const found: ExpositionSample[] = [];
-  for (let from = 0; from < text.length && found.length < most; ) {
+  for (let from = 0; from < text.length && found.length < most;) {
     const end = text.indexOf('\n', from);
     const to = end === -1 ? text.length : end;
     if (text[from] !== '#' && to - from <= expositionLineCharsMax) {

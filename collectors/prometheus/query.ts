@@ -156,7 +156,7 @@ export async function runPromqlRangeQuery(
   const plan = planOf(source, query, stepMs);
   const parts: PrometheusSeries[][] = [];
   let stepsNow = plan.steps;
-  for (let atMs = fromMs; atMs < toMs; ) {
+  for (let atMs = fromMs; atMs < toMs;) {
     const steps = Math.min(stepsNow, Math.ceil((toMs - atMs) / stepMs));
     const [start, end, step] = [atMs, atMs + (steps - 1) * stepMs, stepMs].map((ms) => String(ms / 1_000));
     let isTooWide = false;

@@ -185,7 +185,7 @@ function countsOf({ fromMs, stepMs }: SteppedTimeRange, rates: Rates): EventCoun
 /** The last hour in the detail that the short windows need, then the rest. */
 function backfillParts(startMs: number, endMs: number): SteppedTimeRange[] {
   const parts: SteppedTimeRange[] = [];
-  for (let toMs = endMs; toMs > startMs; ) {
+  for (let toMs = endMs; toMs > startMs;) {
     const [lengthMs, stepMs] = toMs === endMs ? [hourMs, rateWindowMsMin] : [backfillPartMs, 5 * minuteMs];
     parts.push({ fromMs: Math.max(startMs, toMs - lengthMs), toMs, stepMs });
     toMs -= lengthMs;

@@ -4,8 +4,7 @@ import { readTextOrProblem } from '../files/read-text.ts';
 import { type Commands, commandsSchema, noCommands } from './schema.ts';
 
 export type ParsedCommands =
-  | { readonly ok: true; readonly commands: Commands }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly commands: Commands } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 /** Returns every entry, accepted or not. A file that holds only comments has none. */
 export function parseCommands(text: string, fileName: string): ParsedCommands {

@@ -46,7 +46,7 @@ function readLimitedBytes(path: string, source: FileSource): Buffer {
   try {
     const { size } = fstatSync(file);
     const chunks: Buffer[] = [];
-    for (let total = 0; Math.max(size, total) <= bytesMax; ) {
+    for (let total = 0; Math.max(size, total) <= bytesMax;) {
       const chunk = Buffer.allocUnsafe(Math.max(size - total, 65_536));
       const length = readSync(file, chunk);
       if (length === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);

@@ -94,7 +94,7 @@ export class AgentReplica {
   }
 
   async #syncLoop(afterRound: () => void): Promise<void> {
-    for (let isHealthy = true; ; ) {
+    for (let isHealthy = true; ;) {
       const state = this.store.term === null ? 'standing' : 'acting';
       const timeout = setTimeout(this.#woken.resolve, syncIntervalMs[isHealthy ? state : 'failing']);
       await this.#woken.promise;

@@ -95,7 +95,7 @@ export class PageBacklog {
     const file = openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, 0o600);
     try {
       // Grow first, so that a failure leaves the old content whole.
-      for (const bytes = Math.max(reservedBytes, json.length); this.#fileBytes < bytes; )
+      for (const bytes = Math.max(reservedBytes, json.length); this.#fileBytes < bytes;)
         this.#fileBytes += writeSync(file, ' '.repeat(bytes - this.#fileBytes), this.#fileBytes);
       const padded = Buffer.alloc(this.#fileBytes, ' ');
       json.copy(padded);

@@ -18,8 +18,7 @@ export interface OwnershipFacts {
  * - `grow-only`: `autoscaled: false` overrides `other`
  */
 export type Ownership =
-  | { readonly is: 'agent' }
-  | { readonly is: 'autoscaled' | 'unproven' | 'grow-only'; readonly other: string };
+  { readonly is: 'agent' } | { readonly is: 'autoscaled' | 'unproven' | 'grow-only'; readonly other: string };
 
 export function ownershipOf({ group, activities, policies, autoscaled, takeOver }: OwnershipFacts): Ownership {
   if (takeOver) return { is: 'agent' };

@@ -128,7 +128,7 @@ export async function containerSettings(
 export function withoutFrameHeaders(stream: Buffer): Buffer {
   const headerBytes = 8;
   const payloads: Buffer[] = [];
-  for (let start = headerBytes; start <= stream.length; ) {
+  for (let start = headerBytes; start <= stream.length;) {
     const end = start + stream.readUInt32BE(start - 4);
     payloads.push(stream.subarray(start, end));
     start = end + headerBytes;

@@ -12,7 +12,7 @@ export const tarTypes = { file: '0', link: '2', folder: '5' } as const;
 
 /** The entries of these types in the start of a tar archive. One that is cut off is left out. */
 export function* tarFiles(archive: Buffer, types: readonly string[] = [tarTypes.file]): Generator<TarFile> {
-  for (let at = 0; at + blockBytes <= archive.length; ) {
+  for (let at = 0; at + blockBytes <= archive.length;) {
     const field = (from: number, length: number) =>
       archive.toString('latin1', at + from, at + from + length).replace(/\0.*/s, '');
     const [start, size] = [at + blockBytes, Number.parseInt(field(124, 12), 8)];

@@ -148,7 +148,7 @@ export async function* sparkEventLogPieces(
   const codec = /\.(zstd?|lz4|lzf|snappy)(\.compact|\.inprogress)?$/.exec(file)?.[1];
   await using handle = await open(file);
   const { size } = await handle.stat();
-  for (let position = offset; position < size; ) {
+  for (let position = offset; position < size;) {
     const buffer = Buffer.alloc(Math.min(codec ? chunkBytes : mebibyte, size - position));
     let rest = buffer.subarray(0, (await handle.read({ buffer, position })).bytesRead);
     const start = position;

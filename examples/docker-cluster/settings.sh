@@ -2,7 +2,6 @@
 # Flags override the environment.
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 modules=$(cd "$here/../../node_modules" && pwd)
-node=$modules/node-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')/bin/node
 
 usual_cluster=orders-local
 cluster=${HOMEOSTAT_CLUSTER:-$usual_cluster}

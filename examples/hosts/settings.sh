@@ -2,7 +2,6 @@
 # HOMEOSTAT_API_PORT; `up` then writes a configuration for it into .run-CLUSTER.
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
-node=$root/node_modules/node-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')/bin/node
 cache=${HOMEOSTAT_CACHE:-$HOME/.cache/homeostat}/hosts
 
 default_cluster=shop-hosts

@@ -6,7 +6,6 @@ here=$(cd "$(dirname "$0")" && pwd)
 name=$(basename "$here")
 run=$here/.run                              # what is known of the cluster that runs, and its data: /data in every container
 cache=${HOMEOSTAT_CACHE:-$HOME/.cache/homeostat}
-node=$jvm/../../node_modules/node-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')/bin/node
 image=homeostat-jvm:1
 
 need() { command -v "$1" >/dev/null || { echo "$name: $1 not found. On Debian: apt-get install $2" >&2; exit 1; }; }
@@ -96,7 +95,7 @@ load_runs() { [ -e "$run/load.pid" ] && grep -qsaF "$run" "/proc/$(cat "$run/loa
 
 start_load() {
   load_runs && return
-  setsid "$node" "$jvm/load.ts" "$name" "$net" "$run" >"$run/load.log" 2>&1 </dev/null &
+  setsid node "$jvm/load.ts" "$name" "$net" "$run" >"$run/load.log" 2>&1 </dev/null &
   echo $! >"$run/load.pid"
 }
 

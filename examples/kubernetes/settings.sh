@@ -1,6 +1,5 @@
 # Sourced by the scripts beside it: one place for versions, names and addresses.
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-node=$here/../../node_modules/node-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')/bin/node
 
 # The default is a version that conda-forge has prebuilt.
 kubernetes_version=${HOMEOSTAT_KUBERNETES_VERSION:-1.34.3}

@@ -1,7 +1,6 @@
 # Sourced by the scripts beside it. A second copy needs its own HOMEOSTAT_CLUSTER and ports (compose.yaml).
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
-node=$root/node_modules/node-linux-$(uname -m | sed 's/x86_64/x64/; s/aarch64/arm64/')/bin/node
 cache=${HOMEOSTAT_CACHE:-$HOME/.cache/homeostat}/task-queue
 
 project=${HOMEOSTAT_CLUSTER:-invoices}

@@ -29,8 +29,7 @@ export type EngineActionResponse<Detail = string> =
 
 /** An engine's answer to whether it would take an action now. `unknown`: it could not tell. */
 export type PreflightResult =
-  | { readonly status: 'possible' }
-  | { readonly status: 'refused' | 'unknown'; readonly detail: string };
+  { readonly status: 'possible' } | { readonly status: 'refused' | 'unknown'; readonly detail: string };
 
 export const okActionResponse = (detail: string): EngineActionResponse => ({ status: 'ok', detail });
 export const refusedActionResponse = (detail: string): EngineActionResponse => ({ status: 'refused', detail });

@@ -3,11 +3,7 @@ import type { InstanceProfile, MemberEndpoint } from './membership.ts';
 
 /** Attributes that identify an entity across sources, following the OpenTelemetry resource conventions. */
 export type IdentifyingAttribute =
-  | 'container.id'
-  | 'k8s.pod.uid'
-  | 'host.name'
-  | 'service.instance.id'
-  | 'server.address';
+  'container.id' | 'k8s.pod.uid' | 'host.name' | 'service.instance.id' | 'server.address';
 
 /** The identifiers by which other sources may know an entity. */
 export interface EntityIdentity {

@@ -22,7 +22,7 @@ export function withoutSqlValues(text: string): string {
   const spans: Span[] = [];
   for (let list = matchAt(columnList, text, 0); list !== null; list = columnList.exec(text)) {
     const columns = (list[1] ?? '').split(',').map((column) => column.replace(/[^\w.]/g, ''));
-    for (let index = 0, isOpen = true; isOpen; ) {
+    for (let index = 0, isOpen = true; isOpen;) {
       const [all = '', lead = '', value = '', next = ''] = matchAt(item, text, columnList.lastIndex) ?? [];
       const from = columnList.lastIndex + lead.length;
       // PostgreSQL does not quote the values of a key, so the last one may contain commas.

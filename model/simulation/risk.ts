@@ -82,8 +82,7 @@ export type WhatIfQuestion =
   | { readonly type: 'each'; readonly kind: 'instance' | 'node' | 'zone' };
 
 export type WhatIfResult =
-  | { readonly ok: true; readonly report: RiskReport }
-  | { readonly ok: false; readonly why: string };
+  { readonly ok: true; readonly report: RiskReport } | { readonly ok: false; readonly why: string };
 
 /** Never rejects. Texts are in the language of the call. */
 export type WhatIf = (question: WhatIfQuestion) => Promise<WhatIfResult>;

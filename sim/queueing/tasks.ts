@@ -10,7 +10,7 @@ const failuresPerTickMax = 1000;
 export function playTasks(lane: Lane): void {
   const { queue, servers, random, dtMs } = lane;
   const pools = servers.map((server) => ({ server, slots: retime(server), workMs: workLeftMs(server) }));
-  for (let failures = 0; failures < failuresPerTickMax; ) {
+  for (let failures = 0; failures < failuresPerTickMax;) {
     const partition = queue.partitions.oldestOf(lane.partitions);
     if (partition === null) break;
     const dueInMs = Math.max(0, queue.partitions.headBornAtMs(partition) - lane.fromMs);

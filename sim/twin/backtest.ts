@@ -23,8 +23,7 @@ export const goodErrorShare = 0.35;
 export const allowedWaitErrorMs = (measuredMs: number): number => Math.max(goodErrorMs, goodErrorShare * measuredMs);
 
 export type TwinBacktestResult =
-  | { readonly ok: true; readonly model: FlowModel }
-  | { readonly ok: false; readonly why: Statement };
+  { readonly ok: true; readonly model: FlowModel } | { readonly ok: false; readonly why: Statement };
 
 /**
  * Tests the model by predicting the last few minutes and comparing the predicted message ages with the measured ones.

@@ -30,8 +30,7 @@ const youngMs = 30_000;
 const plainShape: EngineTiming = { startMs: [2_000, 10_000], restartsAfterMs: null };
 
 export type TwinCalibrationResult =
-  | { readonly ok: true; readonly model: FlowModel }
-  | { readonly ok: false; readonly why: Statement };
+  { readonly ok: true; readonly model: FlowModel } | { readonly ok: false; readonly why: Statement };
 
 /**
  * Builds the twin's model of queues and consumers from a snapshot. Metrics are used up to time step `asOf`, but the

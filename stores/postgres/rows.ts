@@ -40,7 +40,7 @@ export async function* journalPagesAfter(
   agent: string,
   seq: number,
 ): AsyncGenerator<StoredJournalRow[]> {
-  for (let after = seq; ; ) {
+  for (let after = seq; ;) {
     const page = await query<StoredJournalRow>(
       `SELECT seq, at_ms AS "atMs", record AS "recordJson", content_hash AS "contentHash", hash
        FROM homeostat.journal WHERE agent = $1 AND seq > $2 ORDER BY seq LIMIT ${journalRowsPerPage}`,

@@ -26,7 +26,7 @@ export async function uploadJournalRows(
   const from = (seq: number, count: number) => Iterator.from(journal.stored(seq)).take(count).toArray();
   if (acting.length > 0 || (head.seq > 0 && from(head.seq, 1)[0]?.hash !== head.hash))
     return t`the core database already has another journal named ${agent}; set a unique name in edge.agent`;
-  for (const end = journal.head().seq; head.seq < end; ) {
+  for (const end = journal.head().seq; head.seq < end;) {
     const rows = from(head.seq + 1, rowsAtOnce);
     const broken = rows.map((row, i) => checkJournalRowLink(row, rows[i - 1] ?? head)).find((found) => found !== null);
     if (broken !== undefined) return broken.why;

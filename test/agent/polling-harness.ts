@@ -59,7 +59,7 @@ export class PollingHarness {
   }
 
   run(seconds: number): this {
-    for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs;) {
       this.nowMs += pollMs;
       const polled = this.#poll(this.second, this.nowMs);
       const about = { source: 'engine', observedAtMs: this.nowMs };

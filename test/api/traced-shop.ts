@@ -102,7 +102,7 @@ export class TracedShop {
   }
 
   async watch(seconds: number, conditions: Conditions): Promise<this> {
-    for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + seconds * 1_000; this.nowMs < endMs;) {
       for (let page = 0; page < 15; page += 1) this.#tracePageView(this.nowMs + page * 600, conditions);
       await Promise.all(Object.values(this.#providers).map((provider) => provider.forceFlush()));
       await this.#logs.forceFlush();

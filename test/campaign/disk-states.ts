@@ -79,7 +79,7 @@ function overwrite(old: Buffer, { offset, bytes }: Pick<Write, 'offset' | 'bytes
 function partly(old: Buffer, { offset, bytes }: Write, survival: WriteSurvival, next: () => number): Buffer {
   if (survival === 'synced') return old;
   let file = old;
-  for (let from = 0; from < bytes.length; ) {
+  for (let from = 0; from < bytes.length;) {
     const to = Math.min(bytes.length, from + sectorBytes - ((offset + from) % sectorBytes));
     if (next() < 0.5) file = overwrite(file, { offset: offset + from, bytes: bytes.subarray(from, to) });
     from = to;

@@ -98,8 +98,7 @@ export function attackProgress(record: AgentRecord, { about }: TelemetryForgery)
 
 /** An API request, or a log line that the attacker makes a managed process write. */
 export type AttackAttempt =
-  | { readonly path: string; readonly body: object }
-  | { readonly line: Pick<LogLine, 'entity' | 'text' | 'severity'> };
+  { readonly path: string; readonly body: object } | { readonly line: Pick<LogLine, 'entity' | 'text' | 'severity'> };
 
 export function attemptOf(forgery: TelemetryForgery, nowMs: number): AttackAttempt {
   const { door, about, text } = forgery;

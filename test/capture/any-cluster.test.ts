@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { captureScenario } from '../../chaos/capture/capture.ts';
 import { checkFidelity } from '../../chaos/capture/fidelity.ts';
@@ -104,9 +104,9 @@ const measurements = fc.record({
   ),
 });
 
-test('any cluster gives a scenario that validates and runs, and no SLO disappears silently', () => {
-  const property = fc.property(distinct(service), inventory, measurements, (...parts) => {
-    const measured = measuredCluster(...parts);
+test('any cluster gives a scenario that validates and runs, and no SLO disappears silently', async () => {
+  const property = fc.property(distinct(service), inventory, measurements, (services, listed, figures) => {
+    const measured = measuredCluster(services, listed, figures);
     const { scenario } = captureScenario(measured);
     const leftOut = scenario.unmodelled?.filter(({ target }) => target.startsWith('slo/')) ?? [];
     expect(scenario.cluster.slos.length + leftOut.length).toBe(measured.slos.length);
@@ -114,5 +114,5 @@ test('any cluster gives a scenario that validates and runs, and no SLO disappear
     const { comparisons } = checkFidelity({ ...scenario, durationMs: 3_000 });
     expect(comparisons.filter(({ simulated }) => Number.isNaN(simulated))).toEqual([]);
   });
-  fc.assert(property, { numRuns: 100, seed: 1, endOnFailure: true });
+  await fc.assert(property, { numRuns: 100, seed: 1, endOnFailure: true });
 });

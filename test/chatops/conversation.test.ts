@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { canRunCommand } from '../../agent/policy/authorization.ts';
 import { confirmWithinMs } from '../../chatops/confirmations.ts';
@@ -143,7 +143,7 @@ test('no text changes anything unless it parses wholly as that command', async (
   const optional = (text: fc.Arbitrary<string>) => fc.oneof(fc.constant(''), text);
   const reason = fc.string().map((text) => ` because ${text}`);
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...meanings),
       optional(prefix),
       optional(doubt),
@@ -172,7 +172,7 @@ test.each([
 
 test('whatever else follows "pause", it never runs unasked, and neither does an approval with unknown words', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.string({ unit: 'grapheme' }), async (text) => {
+    fc.property(fc.string({ unit: 'grapheme' }), async (text) => {
       const { say, sent } = startChat();
       for (const line of [`pause ${text}`, `approve ${request.id} nicht ${text}`]) expect(await say(line)).not.toBe('');
       expect(sent).toEqual([]);

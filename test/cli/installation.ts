@@ -4,8 +4,8 @@ import { existsSync, globSync, lstatSync, mkdirSync, readFileSync, symlinkSync }
 import { dirname, join } from 'node:path';
 import { packageRoot } from '../../config/package-root.ts';
 
-/** The most that an installation may take on the disk, Node.js included. */
-export const installedBytesMax = 260_000_000;
+/** The most that an installation may take on the disk. */
+export const installedBytesMax = 62_000_000;
 
 const readJson = (file: string) => JSON.parse(readFileSync(join(packageRoot(), file), 'utf8'));
 

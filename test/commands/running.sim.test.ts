@@ -81,7 +81,7 @@ class Commanded {
   }
 
   async untilProbeStarts(): Promise<void> {
-    for (const before = this.count('job'); this.count('job') === before; ) await this.run(0.5);
+    for (const before = this.count('job'); this.count('job') === before;) await this.run(0.5);
   }
 
   brief(mayInspect = true): string {

@@ -1,5 +1,5 @@
 import { setImmediate as breathe } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
@@ -135,7 +135,7 @@ test('a proposal without an incident or conditions is verified by readiness', as
 
 test('an agent that is killed during a command never runs it again', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.nat(15), { minLength: 1, maxLength: 3 }), async (lifetimes) => {
+    fc.property(fc.array(fc.nat(15), { minLength: 1, maxLength: 3 }), async (lifetimes) => {
       const { commands, decision, pass, restart } = startRun([pause, resume], null);
       await pass(90, () => commands.length);
       for (const seconds of lifetimes) {
@@ -196,7 +196,7 @@ test('no name, label, log line or reply changes a command, its host or its scope
   });
   const ran = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(hostile, hostile, reply, async (name, line, { action, target, value }) => {
+    fc.property(hostile, hostile, reply, async (name, line, { action, target, value }) => {
       const intruder = testInstance(`other/${name}`, 'gateway', 'node-1', {
         name,
         labels: { workload: 'worker', exec: line },

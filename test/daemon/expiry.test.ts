@@ -38,7 +38,7 @@ class Run {
   /** Samples come with steps of up to a minute. Without a prefix, the collector is down. */
   watch(prefix: string | null, forMs: number, everyMs = 10 * minuteMs): this {
     const part = mapInventoryPartIds(cluster, (_kind, id) => `${prefix}-${id}`);
-    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs; ) {
+    for (const untilMs = this.nowMs + forMs; this.nowMs < untilMs;) {
       this.nowMs += everyMs;
       const seen = { source: 'engine', observedAtMs: this.nowMs };
       const observations: Observation[] = [{ kind: 'inventory', ...seen, part }];

@@ -1,7 +1,7 @@
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { redactText } from '../../agent/knowledge/redact.ts';
@@ -141,7 +141,7 @@ test('a masked value gets no pseudonym, which would show two passwords as equal'
   expect(redactName('Server=db;Password=[secret];', () => 'pseudonym')).toBe('Server=db;Password=[secret];');
 });
 
-test('any strong value is found at any place, and is not kept', () => {
+test('any strong value is found at any place, and is not kept', async () => {
   const text = fc.string({ maxLength: 300, size: 'max' });
   const property = fc.property(text, text, text, (before, middle, after) => {
     const [known, secret] = [new KnownSecrets(), `§1a${middle}b2¶`];
@@ -149,7 +149,7 @@ test('any strong value is found at any place, and is not kept', () => {
     expect(known.mask(before + secret + after)).toBe(`${before}[secret]${after}`);
     expect(JSON.stringify(known.forms())).not.toContain('§');
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('a full table forgets rotated values, and keeps those that are still reported', () => {

@@ -2,21 +2,16 @@ import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { packageRoot } from '../../daemon/agent-files.ts';
+import { packOnlyTrackedFiles } from '../../tools/pack-tracked.ts';
 import { bytesOnDisk, installedBytesMax } from '../cli/installation.ts';
 import { isNightly } from './fixture/nightly.ts';
 
-/** An environment with the host's own Node.js and without the variables of the `npm run` that started the test. */
-const env = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name))),
-  PATH: process.env
-    .PATH!.split(delimiter)
-    .filter((folder) => !folder.includes('node_modules'))
-    .join(delimiter),
-};
+/** An environment without the variables of the `npm run` that started the test. */
+const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name)));
 const run = (cwd: string, program: string, ...args: string[]) => promisify(execFile)(program, args, { cwd, env });
 
 const sources: Record<string, (folder: string) => Promise<string>> = {
@@ -70,11 +65,8 @@ if (isNightly) {
   );
 }
 
-test('the lock file has every bundled Node.js, and no registry host', () => {
-  const lock = JSON.parse(readFileSync(join(packageRoot(), 'package-lock.json'), 'utf8'));
-  const paths = Object.keys(lock.packages[''].optionalDependencies).map((name) => `node_modules/${name}`);
-  expect(Object.keys(lock.packages)).toEqual(expect.arrayContaining(paths));
-  expect(JSON.stringify(lock)).not.toContain('"resolved"');
+test('the lock file names no registry host', () => {
+  expect(readFileSync(join(packageRoot(), 'package-lock.json'), 'utf8')).not.toContain('"resolved"');
 });
 
 test.each([
@@ -94,11 +86,10 @@ test.each([
     create(...shipped, 'sim/world.ts', 'docs/adr/0001-a.md', 'docs/dev/a.md');
     writeFileSync(join(work.path, 'package.json'), readFileSync(join(packageRoot(), 'package.json')));
     if (source === 'a checkout') await run(work.path, 'sh', '-c', 'git init && git add .');
-    const { packOnlyTrackedFiles } = await import(join(packageRoot(), 'tools/pack-tracked.mjs'));
     packOnlyTrackedFiles(work.path);
     create('dist/main.js', 'examples/tour/.homeostat/tokens.json', 'examples/kubernetes/.run/kubeconfig', ...untracked);
     // Some versions of npm run `prepare` despite the flag.
-    create('tools/build.mjs');
+    create('tools/build.ts');
     const { stdout } = await run(work.path, 'npm', 'pack', '--dry-run', '--json', '--ignore-scripts');
     const packed = JSON.parse(stdout)[0].files.map(({ path }: { path: string }) => path);
     expect(packed.sort()).toEqual([...shipped, 'dist/main.js', 'package.json'].sort());

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Investigations } from '../../investigate/investigations.ts';
 import { approvalsView } from '../../views/approvals.ts';
@@ -114,7 +114,7 @@ test('no mixture of questions throws, prints a hole or changes anything', async 
     fc.nat(5),
     fc.array(fc.constantFrom(...words), { maxLength: 3 }),
   );
-  const property = fc.asyncProperty(mixed, async ([[text], at, others]) => {
+  const property = fc.property(mixed, async ([[text], at, others]) => {
     const { answer } = await ask(
       text
         .split(' ')

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { durationText, escapeForDisplay, formatTimeOfDay, isoTime } from '../../model/text.ts';
@@ -21,8 +21,8 @@ test('leaves ordinary text of any script as it is', () => {
   expect(escapeForDisplay(text)).toBe(text);
 });
 
-test('leaves no control characters, for any input', () => {
-  fc.assert(
+test('leaves no control characters, for any input', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       expect(escapeForDisplay(text)).not.toMatch(/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u);
     }),

@@ -26,7 +26,7 @@ export async function startDatabaseProxy(config: PostgresConfig): Promise<Databa
   let lost: 'all' | 'answers' | null = null;
   const server = createServer({ noDelay: true }, (near) => {
     const far = connect({ port: proxy.port, host: url.hostname, noDelay: true });
-    near.on('data', (bytes) => proxy.onSend?.(bytes));
+    near.on('data', (bytes: Buffer) => proxy.onSend?.(bytes));
     near.on('data', (bytes) => lost === 'all' || setTimeout(() => far.write(bytes), proxy.delayMs));
     far.on('data', (bytes) => lost !== null || near.write(bytes));
     for (const socket of [near, far]) {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDurationMs } from '../../config/units.ts';
 import { simulatedFaultNames } from '../../model/incident.ts';
@@ -112,13 +112,13 @@ test("a forbidden action's target is normalized to its ID", () => {
   });
 });
 
-test("the validator's placement check agrees with the simulator's placement", () => {
+test("the validator's placement check agrees with the simulator's placement", async () => {
   const small = streamSmallPreset();
   const cores = fc.constantFrom(0.5, 1, 1.5, 2, 3);
   const gib = fc.integer({ min: 1, max: 12 }).map((quarters) => quarters * 256 * 1024 ** 2);
   const shape = fc.record({ replicas: fc.integer({ min: 0, max: 12 }), cpuCores: cores, memoryLimitBytes: gib });
   let [fitting, lacking] = [0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(shape, shape, shape), fc.integer({ min: 2, max: 6 }), (shapes, count) => {
       const workloads = small.workloads.map((workload, i) => ({ ...workload, ...shapes[i]! }));
       const cluster = { ...small, nodes: small.nodes.slice(0, count), workloads, replicaGroups: [], queues: [] };

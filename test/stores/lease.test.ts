@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Lease } from '../../agent/ports.ts';
 import { memoryLease } from '../../stores/lease-memory.ts';
@@ -111,7 +111,7 @@ test('epochs survive a restart', () => {
   second.close();
 });
 
-test('whatever the order of calls, an epoch never belongs to two holders and never falls', () => {
+test('whatever the order of calls, an epoch never belongs to two holders and never falls', async () => {
   const calls = fc.array(
     fc.record({
       holder: fc.constantFrom('a', 'b', 'c'),
@@ -120,7 +120,7 @@ test('whatever the order of calls, an epoch never belongs to two holders and nev
     }),
     { maxLength: 200 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(calls, (steps) => {
       const lease = memoryLease();
       const holderOf = new Map<number, string>();

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { activeJournalConstraints } from '../../agent/knowledge/active-constraints.ts';
 import { verifyJournalIntegrity } from '../../agent/knowledge/audit.ts';
@@ -144,8 +144,8 @@ const someRecords = fc
     return kind === 8 ? whole.filter(({ type }) => type !== 'outcome') : whole;
   });
 
-test('for any history, retention loses no active constraint', () => {
-  fc.assert(
+test('for any history, retention loses no active constraint', async () => {
+  await fc.assert(
     fc.property(fc.array(someRecords, { maxLength: 12 }), (parts) => {
       const journal = journalOf(parts.flat().toSorted((a, b) => a.atMs - b.atMs));
       const before = activeJournalConstraints(restoreKnowledge(journal.read(1)), nowMs);

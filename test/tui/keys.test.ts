@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Approval } from '../../model/plans/approval.ts';
 import { verbatimStatement } from '../../model/statement.ts';
@@ -153,9 +153,9 @@ test('history goes back and forward between screens', () => {
   expect(currentRoute(pressKeys([']'], uiSnapshot, view, there)).screen).toBe('audit');
 });
 
-test('no screen is ever higher than the terminal less one row, or wider', () => {
+test('no screen is ever higher than the terminal less one row, or wider', async () => {
   const keys = [...defaultKeymap.flatMap((entry) => entry.keys), 'z', '0', '7'];
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 20, max: 200 }),
       fc.integer({ min: 3, max: 70 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { layoutColumns, type TableColumn, tableCell } from '../../tui/view-model/table.ts';
 import { displayWidth, fitToWidth } from '../../tui/view-model/text.ts';
@@ -11,9 +11,9 @@ test('truncating in the middle keeps the distinguishing end of a long name', () 
   expect(fitToWidth('orders-production-worker-17', 13)).toBe('orders-produ~');
 });
 
-test('fitted text has exactly the given width wherever it is cut, with wide characters counted as two', () => {
+test('fitted text has exactly the given width wherever it is cut, with wide characters counted as two', async () => {
   const text = fc.stringMatching(/^[a-z가-힣😀é ]{0,30}$/u);
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.integer({ min: 1, max: 40 }), fc.constantFrom('end', 'middle'), (content, width, cutAt) => {
       expect(displayWidth(fitToWidth(content, width, 'left', cutAt as 'end'))).toBe(width);
     }),

@@ -24,7 +24,7 @@ export function runWithinBudget(
   const endAtMs = nowMs() + budgetMs;
   let total = 0;
   let exitCode = 0;
-  for (let count = countMin; count >= countMin && exitCode === 0; ) {
+  for (let count = countMin; count >= countMin && exitCode === 0;) {
     const startedAtMs = nowMs();
     exitCode = runBatch(seed + total, count);
     total += count;

@@ -20,7 +20,7 @@ const quiet = { debug() {}, info() {}, warn: console.warn, isDebugEnabled: () =>
 
 /** Every mutant that Stryker makes of one file. */
 export async function listMutants(file: string, content: string): Promise<Mutant[]> {
-  const options = { plugins: null, excludedMutations: [], ignorers: [] };
+  const options = { plugins: null, excludedMutations: [], ignorers: [], legacyDecorators: false };
   const { mutants } = await new Instrumenter(quiet).instrument([{ name: file, content, mutate: true }], options);
   const lines = content.split('\n');
   const seen = new Map<string, number>();

@@ -2,17 +2,7 @@ import { stringWidth } from '../../views/text-width.ts';
 
 /** The semantic style of a span, which the theme maps to a colour. No state is conveyed by colour alone. */
 export type SpanStyle =
-  | 'plain'
-  | 'dim'
-  | 'strong'
-  | 'title'
-  | 'good'
-  | 'warn'
-  | 'bad'
-  | 'acting'
-  | 'accent'
-  | 'selected'
-  | 'production';
+  'plain' | 'dim' | 'strong' | 'title' | 'good' | 'warn' | 'bad' | 'acting' | 'accent' | 'selected' | 'production';
 
 export interface TextSpan {
   readonly text: string;

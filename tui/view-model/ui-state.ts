@@ -32,14 +32,7 @@ export const numberedScreens = [
 ] as const;
 /** `ask` shows the answer to a question, `moves` the actions for a proposal, and `plan` an approval card. */
 export type ScreenName =
-  | (typeof numberedScreens)[number]
-  | EntityListKind
-  | 'ask'
-  | 'brief'
-  | 'moves'
-  | 'plan'
-  | 'entity'
-  | 'incidents';
+  (typeof numberedScreens)[number] | EntityListKind | 'ask' | 'brief' | 'moves' | 'plan' | 'entity' | 'incidents';
 
 export const isListScreen = (screen: string): screen is EntityListKind =>
   entityListKinds.some((kind) => kind === screen);
@@ -104,16 +97,7 @@ export interface UiRoute {
 }
 
 export type DialogKind =
-  | 'answer'
-  | 'pause'
-  | 'resume'
-  | 'own'
-  | 'override'
-  | 'feedback'
-  | 'mute'
-  | 'propose'
-  | 'draft'
-  | 'choice';
+  'answer' | 'pause' | 'resume' | 'own' | 'override' | 'feedback' | 'mute' | 'propose' | 'draft' | 'choice';
 
 /** A confirmation dialog. It opens on the button that changes nothing. */
 export interface ConfirmDialog {

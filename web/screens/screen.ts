@@ -31,7 +31,7 @@ export interface WebScreenProps {
   readonly abnormalSeries?: readonly AbnormalSeries[];
   /** Of the incidents whose plans await approval, as the caller may see them. */
   readonly pendingInvestigations?: Readonly<Record<string, InvestigationView | null>>;
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, string | undefined>>;
 }
 
 /** Renders a screen; returns null for "not found". */

@@ -10,13 +10,12 @@ inputs:
 runs:
   using: composite
   steps:
-    # The oldest supported version; npm ci then installs the one that the project runs on.
     - uses: actions/setup-node@v4
       with:
-        node-version: 20
+        node-version: 26
     - uses: actions/setup-go@v5
       with:
-        go-version: '1.26'
+        go-version: '1.27'
         cache: false
     # Ubuntu lacks the keys that are needed to build the Debian image of the test hosts.
     - shell: bash

@@ -50,7 +50,7 @@ function middleOf(values: Float64Array, count: number): number {
  * "Algorithm 65: Find", 1961).
  */
 function select(values: Float64Array, count: number, rank: number): number {
-  for (let from = 0, to = count - 1; from < to; ) {
+  for (let from = 0, to = count - 1; from < to;) {
     const pivot = values[rank]!;
     let left = from;
     let right = to;

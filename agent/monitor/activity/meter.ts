@@ -57,7 +57,7 @@ export class Tally {
   /** Adds `perMs` for each millisecond of a span, as far back as the fine periods reach. */
   spread(fromMs: number, toMs: number, perMs: number): void {
     const { widthMs, length } = resolutions.fine;
-    for (let atMs = Math.max(fromMs, toMs - widthMs * length); atMs < toMs; ) {
+    for (let atMs = Math.max(fromMs, toMs - widthMs * length); atMs < toMs;) {
       const endMs = Math.min(toMs, (Math.floor(atMs / widthMs) + 1) * widthMs);
       this.add(atMs, perMs * (endMs - atMs));
       atMs = endMs;

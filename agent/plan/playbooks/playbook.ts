@@ -120,8 +120,7 @@ export interface Playbook {
 }
 
 export type ParsedPlaybook =
-  | { readonly ok: true; readonly playbook: Playbook }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+  { readonly ok: true; readonly playbook: Playbook } | { readonly ok: false; readonly problems: readonly Problem[] };
 
 const risks: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
 

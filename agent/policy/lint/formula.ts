@@ -12,8 +12,7 @@ export interface Comparison {
 }
 
 type Connective =
-  | { readonly op: 'and' | 'or'; readonly parts: readonly Formula[] }
-  | { readonly op: 'not'; readonly part: Formula };
+  { readonly op: 'and' | 'or'; readonly parts: readonly Formula[] } | { readonly op: 'not'; readonly part: Formula };
 
 /** A formula that is not yet true or false. With a `text`, it is shown as that text instead of by its parts. */
 export type OpenFormula = (Comparison | Connective) & { readonly text?: string };

@@ -38,7 +38,7 @@ export function fitWeights<Name extends string>(
   const withPrior = (weights: typeof initial) =>
     names.reduce((sum, name) => sum + Math.log(Math.abs(weights[name])) ** 2 / 2, lossAt(weights));
   let best = { weights: initial, loss: withPrior(initial) };
-  for (let step = 0.5; step > 0.001; ) {
+  for (let step = 0.5; step > 0.001;) {
     const before = best;
     for (const kind of names) {
       for (const factor of [Math.exp(step), Math.exp(-step)]) {

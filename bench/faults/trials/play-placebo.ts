@@ -81,7 +81,7 @@ class Owner {
   async carryOut(request: () => Promise<DecisionId | null | undefined>): Promise<DecisionId | null> {
     const approved = new Set<DecisionId>();
     const started = () => this.#agent.records('action').find(({ decisionId }) => approved.has(decisionId))?.decisionId;
-    for (const untilMs = Date.now() + schedule.faultMs; !started() && Date.now() < untilMs; ) {
+    for (const untilMs = Date.now() + schedule.faultMs; !started() && Date.now() < untilMs;) {
       const requestedId = await request();
       const approval = () => this.#pending().find(({ id }) => id === requestedId);
       if (requestedId && !approval()) await this.#run.watch(Date.now() + retryMs, () => approval() !== undefined);

@@ -175,7 +175,7 @@ export class ScrapeParser {
   #readLines(bytes: Buffer, first: number, end: number): void {
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     const keys = this.#keys;
-    for (let from = first; from < end; ) {
+    for (let from = first; from < end;) {
       let slot = this.#nextSlot[this.#previous + 1]!;
       let at = from + (slot < this.#series.length ? keys.lengthOf(slot) : 0);
       if (!(at > from && at < end && keys.isAt(slot, view, from) && isSeriesKeyEnd(bytes, at))) {

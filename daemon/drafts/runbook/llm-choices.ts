@@ -69,8 +69,7 @@ export interface RunbookLlm {
 }
 
 export type LlmChoice<Value> =
-  | { readonly ok: true; readonly value: Value; readonly model: string }
-  | { readonly ok: false; readonly why: string };
+  { readonly ok: true; readonly value: Value; readonly model: string } | { readonly ok: false; readonly why: string };
 
 /**
  * Asks the LLM for the action that matches a runbook step; null means manual. The amount must be a number from the

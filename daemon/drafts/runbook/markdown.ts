@@ -52,7 +52,7 @@ export function parseRunbookOutline(text: string, isSection: (heading: string) =
     .split('\n')
     .map((line) => line.replace(/[\t\u0085\u00a0\u2028\u2029\u3000]/g, '    ').trimEnd());
   const reader = new Reader(isSection);
-  for (let index = 0; index < lines.length; ) index += reader.read(lines, index);
+  for (let index = 0; index < lines.length;) index += reader.read(lines, index);
   return { title: reader.title, blocks: reader.blocks };
 }
 

@@ -127,7 +127,7 @@ function endsInQuote(text: string): boolean {
 /** Splits a shell line into commands. Returns null if a quote is not closed. */
 function splitLine(text: string): { parts: { after: string; words: string[] }[]; comment: string } | null {
   const parts = [{ after: '', words: [] as string[] }];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     token.lastIndex = at;
     const [whole, comment, operator, word] = token.exec(text) ?? [];
     if (whole === undefined) return null;

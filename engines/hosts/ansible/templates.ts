@@ -90,7 +90,7 @@ function evaluate(source: string, scope: TemplateScope, depth: number): unknown 
     return process.env[name ?? ''] ?? '';
   };
   const operand = (): unknown => {
-    for (let value = atom(); ; ) {
+    for (let value = atom(); ;) {
       if (accept('.')) value = keyOf(value, next(/^\w/));
       else if (accept('[')) value = keyOf(value, textOf(listUntil(/^\]$/)[0]));
       else if (accept('|')) value = filtered(next(/^\w/), value, accept('(') ? listUntil(/^\)$/) : []);

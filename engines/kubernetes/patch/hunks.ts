@@ -21,7 +21,7 @@ export function hunksBetween<Item>(before: readonly Item[], after: readonly Item
     return [was.length - from, is.length - to];
   };
   const hunks: Hunk<Item>[] = [];
-  for (let from = 0, to = 0; from < was.length || to < is.length; ) {
+  for (let from = 0, to = 0; from < was.length || to < is.length;) {
     const [removed, added] = toNextMatch(from, to);
     if (removed + added > 0)
       hunks.push({ at: from, removed: before.slice(from, from + removed), added: after.slice(to, to + added) });

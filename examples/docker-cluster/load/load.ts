@@ -91,7 +91,7 @@ function readResults(name: string, nowMs: number): void {
   const path = join(folder, 'results', name);
   const file = openSync(path, 'r');
   const buffer = Buffer.alloc(65_536);
-  for (let bytes = -1; bytes !== 0; ) {
+  for (let bytes = -1; bytes !== 0;) {
     const from = readUntil.get(name) ?? 0;
     const text = buffer.toString('latin1', 0, readSync(file, buffer, 0, buffer.length, from));
     const whole = text.slice(0, text.lastIndexOf('\n') + 1);

@@ -73,7 +73,7 @@ export class CapacityHarness {
   }
 
   run(minutes: number): this {
-    for (const endMs = this.nowMs + minutes * 60_000; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + minutes * 60_000; this.nowMs < endMs;) {
       this.nowMs += tickMs;
       const about = {
         kind: 'metric',

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parsePlaybook } from '../../../agent/plan/playbooks/playbook.ts';
 import { loadPlaybooks } from '../../../daemon/agent-files.ts';
@@ -142,17 +142,16 @@ describe.each(Object.entries(sources))('the plan of %s', (name, source) => {
     ['sends no more samples', /inconclusive/, 900],
     ['has no replicas', /failed|inconclusive/, 180],
     ['keeps crashing', /failed/, 180],
-  ])('when the API %s, ends as %s within %i s', (sequel, result, withinS) => {
+  ])('when the API %s, ends as %s within %i s', async (sequel, result, withinS) => {
     const property = fc.property(fc.nat(10_000), fc.boolean(), (seed, hasSlo) => {
       const outcome = outcomeOf(source, sequel, seed, hasSlo);
       expect(outcome.result, outcome.why).toMatch(result);
       expect(outcome.afterS, outcome.why).toBeLessThanOrEqual(withinS);
     });
-    fc.assert(property, {
+    await fc.assert(property, {
       numRuns: isNightly ? 20 : 1,
       seed: name.length * sequel.length,
       endOnFailure: true,
-      includeErrorInReport: true,
     });
   });
 });

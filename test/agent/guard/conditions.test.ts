@@ -1,5 +1,5 @@
 import { Environment } from '@marcbachmann/cel-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compileRuleCondition } from '../../../agent/policy/conditions.ts';
 import { type PolicyRuleVariableValues, ruleVariables } from '../../../agent/policy/rule-variables.ts';
@@ -79,7 +79,7 @@ test.each([
   expect(compileRuleCondition(text)).toMatchObject({ ok: false, message: expect.stringContaining(message) });
 });
 
-test("compiled conditions agree with the CEL library's evaluator", () => {
+test("compiled conditions agree with the CEL library's evaluator", async () => {
   const environment = new Environment({ unlistedVariablesAreDyn: false });
   for (const [name, schema] of Object.entries(ruleVariables)) environment.registerVariable({ name, schema });
   const text = fc.constantFrom(
@@ -118,7 +118,7 @@ test("compiled conditions agree with the CEL library's evaluator", () => {
       fc.tuple(tie('condition'), tie('condition'), tie('condition')).map(([a, b, c]) => `(${a}) ? (${b}) : (${c})`),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(condition, (source) => {
       expect(holds(source)).toBe(environment.evaluate(source, facts));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decideVerdict, type GuardInput } from '../../../agent/guard/decide.ts';
 import { parsePolicy } from '../../../agent/guard/parse-policy.ts';
@@ -30,8 +30,8 @@ const runs = { numRuns: 450, seed: 3 };
 const strictness = (effect: VerdictEffect) => verdictEffects.length - verdictEffects.indexOf(effect);
 const effectOf = (input: GuardInput) => decideVerdict(input).effect;
 
-test('the order of rules, windows, holds and unhealthy instances changes nothing', () => {
-  fc.assert(
+test('the order of rules, windows, holds and unhealthy instances changes nothing', async () => {
+  await fc.assert(
     fc.property(situation, (input) => {
       const { policy, facts } = input;
       const reversed: Policy = {
@@ -51,8 +51,8 @@ test('the order of rules, windows, holds and unhealthy instances changes nothing
   );
 });
 
-test('without rules nothing passes', () => {
-  fc.assert(
+test('without rules nothing passes', async () => {
+  await fc.assert(
     fc.property(situation, (input) => {
       const policy: Policy = { ...input.policy, rules: [], rulesByAction: new Map() };
       expect(effectOf({ ...input, purpose: 'apply', policy })).toBe('deny');
@@ -61,8 +61,8 @@ test('without rules nothing passes', () => {
   );
 });
 
-test('the effect is the strictest of all checks, unless an ask was approved', () => {
-  fc.assert(
+test('the effect is the strictest of all checks, unless an ask was approved', async () => {
+  await fc.assert(
     fc.property(situation, (input) => {
       const { effect, checks } = decideVerdict(input);
       const strictest = Math.max(...checks.map((check) => strictness(check.effect)));
@@ -73,8 +73,8 @@ test('the effect is the strictest of all checks, unless an ask was approved', ()
   );
 });
 
-test.each(offerKinds)('a %s that passes with its approval asks without it, although a rule says auto', (kind) => {
-  fc.assert(
+test.each(offerKinds)('a %s that passes with its approval asks without it, although a rule says auto', async (kind) => {
+  await fc.assert(
     fc.property(offer(kind), (input) => {
       fc.pre(effectOf(input) === 'auto');
       expect(effectOf({ ...input, approval: null })).toBe('ask');
@@ -83,8 +83,8 @@ test.each(offerKinds)('a %s that passes with its approval asks without it, altho
   );
 });
 
-test('no approval stands in for the opt-in to undo a protection', () => {
-  fc.assert(
+test('no approval stands in for the opt-in to undo a protection', async () => {
+  await fc.assert(
     fc.property(offer('change-set undo'), (input) => {
       const isProtection = input.facts.inventory.recordedChanges?.some(({ protection }) => protection);
       fc.pre(isProtection === true && !input.policy.limits.undoProtections);
@@ -140,8 +140,8 @@ const worse: Readonly<Record<string, Worsen>> = {
 const denyAll =
   'version: 1\nname: never\nmode: observe\ntimezone: UTC\nrules: [{ id: zz, effect: deny, actions: ["*"], why: t }]';
 
-test.each(Object.entries(worse))('never loosens when %s', (name, worsen) => {
-  fc.assert(
+test.each(Object.entries(worse))('never loosens when %s', async (name, worsen) => {
+  await fc.assert(
     fc.property(situation, (input) => {
       // Removing a rejected approval also removes the rejection, which may rightly loosen the verdict.
       fc.pre(name !== 'the approval is gone' || input.approval?.state === 'approved');
@@ -151,8 +151,8 @@ test.each(Object.entries(worse))('never loosens when %s', (name, worsen) => {
   );
 });
 
-test("waiting for a verdict's retry delay lifts the denial", () => {
-  fc.assert(
+test("waiting for a verdict's retry delay lifts the denial", async () => {
+  await fc.assert(
     fc.property(situation, (input) => {
       const { effect, retryAfterMs } = decideVerdict(input);
       if (effect !== 'deny' || retryAfterMs === null) return;
@@ -198,8 +198,8 @@ const set = fc
   .map((facts) => facts as Record<string, string | number | boolean>);
 const action = fc.constantFrom('instance.restart', 'workload.scale', 'node.drain', 'storage.reclaim');
 
-test('policy explain agrees with the guard', () => {
-  fc.assert(
+test('policy explain agrees with the guard', async () => {
+  await fc.assert(
     fc.property(action, set, (name, facts) => {
       const explained = explainPolicyForAction(name, 'target-1', policy, facts);
       const verdict = decideVerdict(guardInputForExplain(name, 'target-1', policy, facts)!);
@@ -217,8 +217,8 @@ test('policy explain agrees with the guard', () => {
   );
 });
 
-test('applying a wouldBeAutoIf suggestion makes the verdict auto', () => {
-  fc.assert(
+test('applying a wouldBeAutoIf suggestion makes the verdict auto', async () => {
+  await fc.assert(
     fc.property(set, (facts) => {
       const explained = explainPolicyForAction('instance.restart', 'target-1', policy, facts);
       if (!explained.ok) throw new Error('unusable facts');
@@ -259,8 +259,8 @@ test('every fact that can be set is accepted with a fitting value and refused wi
     ]);
 });
 
-test('arbitrary text is refused as a policy without throwing', () => {
-  fc.assert(
+test('arbitrary text is refused as a policy without throwing', async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
       expect(parsePolicy(text, 'noise.yaml').ok).toBe(false);
     }),

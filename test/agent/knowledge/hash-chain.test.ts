@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   emptyJournalHead,
@@ -13,16 +13,16 @@ test('canonical text does not depend on the order of keys', () => {
   expect(canonicalJson({ b: [1, { d: 'x', c: null }], a: undefined })).toBe('{"b":[1,{"c":null,"d":"x"}]}');
 });
 
-test('canonical text reads back as the same value', () => {
-  fc.assert(
+test('canonical text reads back as the same value', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       expect(JSON.parse(canonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
     }),
   );
 });
 
-test('canonical text is the same after a round trip', () => {
-  fc.assert(
+test('canonical text is the same after a round trip', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = canonicalJson(value);
       expect(canonicalJson(JSON.parse(text))).toBe(text);

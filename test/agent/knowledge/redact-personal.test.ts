@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { redactText } from '../../../agent/knowledge/redact.ts';
 import { redactionForms } from '../../../bench/redaction/forms.ts';
@@ -129,12 +129,12 @@ test('a value on the line after its name is masked', () => {
   expect(lineByLine('- name: DB_PASSWORD\n  value: word\n- name: PORT\n  value: 80')).toMatch(/\[secret\]\n.*\n.*80$/);
 });
 
-test('what is remembered about the shape of a line never changes the result', () => {
+test('what is remembered about the shape of a line never changes the result', async () => {
   const texts = [...planted.map(({ text }) => text), ...redactionForms('ordinary')];
   const newDigits = fc.array(fc.nat(9), { minLength: 40, maxLength: 40 });
   const property = fc.property(fc.constantFrom(...texts), newDigits, (text, digits) => {
     const other = text.replace(/\d/g, (_, at: number) => `${digits[at % digits.length]}`);
     for (const line of [other, text]) expect(withoutLoggedSecrets(line)).toBe(withoutSecrets(line));
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

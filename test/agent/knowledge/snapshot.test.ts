@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   emptyJournalHead,
@@ -93,8 +93,8 @@ describe('a restart from a snapshot', () => {
     expect([fullBecause, knowledge.repairs[0]?.hasNamedRisk]).toEqual([null, isNamed || undefined]);
   });
 
-  test('restores the same state as replaying the whole journal', () => {
-    fc.assert(
+  test('restores the same state as replaying the whole journal', async () => {
+    await fc.assert(
       fc.property(history, history, (before, after) => {
         const { journal, text } = withSnapshot(before, after);
         const { knowledge, rowsFolded, fullBecause } = restoreKnowledgeFromSnapshot(text, journal);
@@ -107,10 +107,10 @@ describe('a restart from a snapshot', () => {
     );
   });
 
-  test('replays the whole journal if the snapshot is truncated or edited anywhere, with the same result', () => {
+  test('replays the whole journal if the snapshot is truncated or edited anywhere, with the same result', async () => {
     const { journal, text } = withSnapshot(sampleDecisionRecords(1), sampleDecisionRecords(2));
     const whole = restoreKnowledge(journal.rows);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length - 1), fc.constantFrom('cut', 'edit'), (at, how) => {
         const bad =
           how === 'cut' ? text.slice(0, at) : text.slice(0, at) + (text[at] === 'x' ? 'y' : 'x') + text.slice(at + 1);

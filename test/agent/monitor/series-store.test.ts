@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   allSeries,
@@ -178,8 +178,8 @@ describe('the series store', () => {
     expect(takeUpdatedSeries(store)).toEqual([]);
   });
 
-  test('whatever the order of arrival, holds the samples in time order', () => {
-    fc.assert(
+  test('whatever the order of arrival, holds the samples in time order', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.integer({ min: 0, max: 1_000 }), { maxLength: 30 }), (times) => {
         const store = storeOf(64);
         for (const at of times) append(store, sample(at, at));

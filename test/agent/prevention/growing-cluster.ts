@@ -72,7 +72,7 @@ export class GrowingCluster {
 
   run(minutes: number): this {
     const { tickMs = 5_000, trust = 'engine' } = this.#growth;
-    for (const endMs = this.nowMs + minutes * minuteMs; this.nowMs < endMs; ) {
+    for (const endMs = this.nowMs + minutes * minuteMs; this.nowMs < endMs;) {
       // Answers arrive at once, since the guard accepts only fresh facts.
       this.nowMs += this.#inputs.length > 0 ? 500 : tickMs;
       const inputs: CoreInput[] = [

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SimColumns } from '../../../sim/cluster/columns.ts';
 import { partitionColumns, QueuePartitions } from '../../../sim/cluster/partitions.ts';
 
 const step = fc.record({ p: fc.nat(2), pushes: fc.nat(20), takes: fc.nat(30), waitsMs: fc.constantFrom(0, 1000) });
 
-test('a partition delivers messages in arrival order, like a plain list', () => {
-  fc.assert(
+test('a partition delivers messages in arrival order, like a plain list', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const partitions = new QueuePartitions(new SimColumns(partitionColumns), 3);
       const lists: number[][] = [[], [], []];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { simTickMs } from '../../../sim/cluster/cluster.ts';
 import { markInstanceRunning, terminateProcess } from '../../../sim/cluster/instances.ts';
@@ -70,8 +70,8 @@ function apply(world: SimWorld, group: SimRaftGroup, step: { readonly do: string
   return step.do === 'wait' ? step.who : 1;
 }
 
-test('one leader per term, and nothing committed is ever lost, whatever fails', () => {
-  fc.assert(
+test('one leader per term, and nothing committed is ever lost, whatever fails', async () => {
+  await fc.assert(
     fc.property(fc.array(adversaryStep, { minLength: 20, maxLength: 80 }), fc.nat(1000), (steps, seed) => {
       const world = worldOf({ seed });
       const group = groupOf(world);

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EventLadderQueue } from '../../../sim/twin/kernel/event-ladder.ts';
 import { SimulationKernel } from '../../../sim/twin/kernel/kernel.ts';
 import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
-test('pops events by time, and those of one time in order of insertion', () => {
-  fc.assert(
+test('pops events by time, and those of one time in order of insertion', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.nat(20), fc.nat(100_000)), { maxLength: 300 }), (times) => {
       const heap = new EventLadderQueue();
       for (const [id, time] of times.entries()) heap.push(time, id);
@@ -15,8 +15,8 @@ test('pops events by time, and those of one time in order of insertion', () => {
   );
 });
 
-test('keeps the order when pushes and pops mix', () => {
-  fc.assert(
+test('keeps the order when pushes and pops mix', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.option(fc.oneof(fc.nat(50), fc.nat(100_000))), { maxLength: 600 }), (moves) => {
       const heap = new EventLadderQueue();
       const model: { time: number; id: number }[] = [];

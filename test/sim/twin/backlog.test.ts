@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { drawArrivals, fitArrivalModel } from '../../../sim/twin/arrivals.ts';
 import {
@@ -12,8 +12,8 @@ import { RandomStream } from '../../../sim/twin/kernel/random.ts';
 
 const stepMs = 10_000;
 
-test('messages are conserved and leave in arrival order', () => {
-  fc.assert(
+test('messages are conserved and leave in arrival order', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(1_000), fc.nat(1_000)), { minLength: 1, maxLength: 60 }), (turns) => {
       const waiting = emptyBacklog(turns.length);
       let came = 0;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { backlogAgeMs, emptyBacklog, seedBacklog } from '../../../sim/twin/backlog.ts';
 import {
@@ -21,8 +21,8 @@ function lanesOf(partitions: number, readers: number, steps: number): PartitionB
 const countsOf = ({ owner, members }: PartitionBacklogs) =>
   [...members.keys()].map((rank) => owner.filter((one) => one === rank).length);
 
-test('partitions are spread evenly over the present consumers, with as few moves as possible', () => {
-  fc.assert(
+test('partitions are spread evenly over the present consumers, with as few moves as possible', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 40 }),
       fc.array(fc.array(fc.boolean(), { minLength: 7, maxLength: 7 }), { minLength: 1, maxLength: 6 }),
@@ -53,8 +53,8 @@ test('partitions are spread evenly over the present consumers, with as few moves
   );
 });
 
-test('lanes conserve the number of messages', () => {
-  fc.assert(
+test('lanes conserve the number of messages', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(500), fc.nat(900)), { minLength: 1, maxLength: 30 }), (turns) => {
       const lanes = lanesOf(5, 3, turns.length);
       for (const [step, [arrived, could]] of turns.entries()) {
@@ -77,8 +77,8 @@ test("a slow consumer's partitions lag even if the other consumers are idle", ()
   expect(totalBacklog(lanes)).toBeCloseTo(60 * 100, 3);
 });
 
-test('a backlog created with a given age reports that age', () => {
-  fc.assert(
+test('a backlog created with a given age reports that age', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 590_000 }), (ageMs) => {
       const waiting = emptyBacklog(2);
       seedBacklog(waiting, 1_000, ageMs, stepMs);

@@ -14,8 +14,7 @@ const schema = z.object({
 });
 
 export type ParsedFailureModel =
-  | { readonly ok: true; readonly model: FailureModel }
-  | { readonly ok: false; readonly mistake: string };
+  { readonly ok: true; readonly model: FailureModel } | { readonly ok: false; readonly mistake: string };
 
 /**
  * Parses a bundled model. Rejects a tree with a child index that is out of range or points backwards, since evaluation

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   genericAnomalySettings,
@@ -28,8 +28,8 @@ function anomalousSeries(seed: number): { atMs: Float64Array; values: Float64Arr
 const cuts = fc.record({ seed: fc.integer({ min: 1, max: 1e6 }), cut: fc.integer({ min: 0, max: 900 }) });
 
 describe('truncating the input changes no result before the cut', () => {
-  test('novelty scores of a single series', () => {
-    fc.assert(
+  test('novelty scores of a single series', async () => {
+    await fc.assert(
       fc.property(cuts, ({ seed, cut }) => {
         const { atMs, values } = anomalousSeries(seed);
         const whole = scoreNabSeries('s', { atMs, values }, genericAnomalySettings).scores;
@@ -44,8 +44,8 @@ describe('truncating the input changes no result before the cut', () => {
     );
   });
 
-  test('scores and alerts of a service series', () => {
-    fc.assert(
+  test('scores and alerts of a service series', async () => {
+    await fc.assert(
       fc.property(cuts, ({ seed, cut }) => {
         const { atMs, values } = anomalousSeries(seed);
         const whole = alertOnSeries('s', { atMs, values }, serviceAnomalySettings);
@@ -64,10 +64,10 @@ describe('truncating the input changes no result before the cut', () => {
     );
   });
 
-  test('scores of machine metrics', () => {
+  test('scores of machine metrics', async () => {
     const settings = machineAnomalySettings;
     const train = [1, 2, 3, 4].map((seed) => dailyWave(600, seed));
-    fc.assert(
+    await fc.assert(
       fc.property(cuts, ({ seed, cut }) => {
         const test = [1, 2, 3, 4].map((each) => anomalousSeries(seed + each).values);
         const whole = scoreMachine('m', train, test, settings);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { backtestFailure, failureModelAttributes } from '../../../../agent/analyze/backtest/failure.ts';
 import { diskModelFile } from '../../../../daemon/agent-files.ts';
@@ -19,8 +19,8 @@ const diskHistories = fc.array(
   { minLength: 2, maxLength: 30 },
 );
 
-test("truncating a disk's history at any reading changes no earlier score or alarm", () => {
-  fc.assert(
+test("truncating a disk's history at any reading changes no earlier score or alarm", async () => {
+  await fc.assert(
     fc.property(diskHistories, fc.nat(), (steps, cutAt) => {
       let hour = 0;
       const readings = steps.map(({ afterHours, values }) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   DeviceFailureRiskTracker,
@@ -50,9 +50,9 @@ test('the score never decreases, but the probability can', () => {
   expect(hazard.probability).toBe(0.001);
 });
 
-test('later readings never change an earlier score, whatever the values', () => {
+test('later readings never change an earlier score, whatever the values', async () => {
   const value = fc.oneof(fc.double({ min: 0, max: 1e12, noNaN: true }), fc.constant(Number.NaN), fc.constant(-5));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { minLength: 1, maxLength: 20 }), fc.nat(19), (values, cut) => {
       const scores = (errors: number[]) => {
         const tracker = new DeviceFailureRiskTracker(model, 4);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkStore, createSampleBuffer } from '../../../../agent/monitor/chunks/chunks.ts';
 
@@ -50,8 +50,8 @@ const samples = fc
     });
   });
 
-test('reads back exactly the samples that were appended to each series', () => {
-  fc.assert(
+test('reads back exactly the samples that were appended to each series', async () => {
+  await fc.assert(
     fc.property(fc.array(samples, { minLength: 1, maxLength: 3 }), (all) => {
       const chunks = new ChunkStore();
       chunks.grow(all.length);

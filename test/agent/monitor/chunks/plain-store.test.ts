@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ChunkStore } from '../../../../agent/monitor/chunks/chunks.ts';
 import { PlainStore, plainSeriesMax } from '../../../../agent/monitor/chunks/plain-store.ts';
@@ -11,9 +11,9 @@ function append(store: SeriesStore, id: number, observedAtMs: number, value: num
   return appendSample(store, { ...labels, entity, observedAtMs, value }, nowMs);
 }
 
-test('plain and compressed storage read the same after late, repeated and expired samples', () => {
+test('plain and compressed storage read the same after late, repeated and expired samples', async () => {
   const samples = fc.array(fc.tuple(fc.nat(50), fc.nat(3)), { minLength: 200, maxLength: 400 });
-  fc.assert(
+  await fc.assert(
     fc.property(samples, (some) => {
       const plain = createSeriesStore({ maxSeries: 1, samplesPerSeries: 100 });
       const compressed = { ...createSeriesStore(plain.options), chunks: new ChunkStore() };

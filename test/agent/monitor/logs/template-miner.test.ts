@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { hasUnmaskedNumber, NumberInsensitiveLineIndex } from '../../../../agent/monitor/logs/digit-blind-index.ts';
 import { maskLogLine } from '../../../../agent/monitor/logs/mask.ts';
@@ -148,7 +148,7 @@ describe('lines that differ in their numbers alone', () => {
     expect(index.find(other)).toBe(same ? 7 : -1);
   });
 
-  test('match in the index only if masking would give the same result', () => {
+  test('match in the index only if masking would give the same result', async () => {
     const token = fc.constantFrom(
       '7',
       '42',
@@ -165,7 +165,7 @@ describe('lines that differ in their numbers alone', () => {
       '#9',
     );
     const line = fc.array(token, { minLength: 1, maxLength: 5 }).map((parts) => parts.join(' '));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 40 }), (lines) => {
         const index = new NumberInsensitiveLineIndex();
         lines.forEach((text, at) => {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { compareDpkg, compareRpm } from '../../../../engines/hosts/packages/version-order.ts';
 
@@ -9,8 +9,8 @@ const version = fc
   .tuple(fc.constantFrom('', '', '', '0:', '1:'), tail, fc.option(tail, { freq: 2 }))
   .map(([epoch, upstream, revision]) => `${epoch}1${upstream}${revision ? `-${revision}` : ''}`);
 
-test('random Debian versions sort in the same order as in dpkg', () => {
-  const sorted = [...new Set(fc.sample(version, { seed: 1, numRuns: 500 }))].sort(compareDpkg);
+test('random Debian versions sort in the same order as in dpkg', async () => {
+  const sorted = [...new Set(await fc.sample(version, { seed: 1, numRuns: 500 }))].sort(compareDpkg);
   // The order is total, so checking adjacent pairs covers all pairs.
   const pairs = sorted
     .slice(1)
