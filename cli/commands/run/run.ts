@@ -128,7 +128,7 @@ function forceExitAfter(graceMs: number): void {
 
 /**
  * Resolves on SIGINT or SIGTERM. The listeners stay registered, because one Ctrl-C arrives twice: from the terminal,
- * and from the launcher (bin/homeostat, npm).
+ * and from npm.
  */
 function stopSignal(): Promise<void> {
   return new Promise((resolve) => {
