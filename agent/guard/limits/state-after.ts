@@ -9,6 +9,7 @@ import {
   checkLayerFiles,
   checkOlderVersions,
   checkPendingDeletions,
+  isUnlistedLayer,
 } from '../state-after/data.ts';
 import { checkEvictions, checkLostNodes, checkReplacementsStart } from '../state-after/evictions.ts';
 import { checkReferences } from '../state-after/references.ts';
@@ -47,12 +48,12 @@ export function consequencesToApprove(checks: readonly GuardCheck[]): string[] {
 }
 
 /**
- * An approval covers only the consequences that its request named. What cannot be read just now, as after a restart of the
- * agent, withdraws no open request, since nothing runs before the answer. It counts if it is still unknown then.
+ * An approval covers only the consequences that its request named. That a container's files are not listed just now, as
+ * after a restart of the agent, withdraws no open request. It counts if they are still unknown at the answer.
  */
 export function checkApprovalCovers(checks: readonly GuardCheck[], context: GuardContext): GuardCheck[] {
   const { covers, state } = context.approval ?? {};
-  const telling = checks.filter(({ code }) => state !== 'requested' || code !== 'GUARD_STATE_UNKNOWN');
+  const telling = checks.filter((check) => state !== 'requested' || !isUnlistedLayer(check));
   const uncovered =
     covers && telling.find((check) => consequencesToApprove([check]).some((key) => !covers.includes(key)));
   if (uncovered === undefined) return [];

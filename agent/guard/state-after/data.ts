@@ -98,3 +98,6 @@ export function checkOlderVersions({ effects, facts: { inventory } }: GuardConte
     return failedCheck(`stateAfter.version.${workload}`, 'ask', 'GUARD_OLDER_VERSION', why);
   });
 }
+
+export const isUnlistedLayer = ({ name, code }: GuardCheck): boolean =>
+  name.startsWith('stateAfter.layer.') && code === 'GUARD_STATE_UNKNOWN';
