@@ -101,8 +101,6 @@ const { output } = await build({
   platform: 'node',
   // Bundled packages try to load these, and work without them.
   external: [/\.node$/, 'cpu-features', 'react-devtools-core'],
-  // This build of the package holds its WebAssembly inline.
-  resolve: { alias: { '@platformatic/wasm-utils': '@platformatic/wasm-utils/bundled' } },
   plugins: [installedPackages, lazyBuiltIns, koreanAsJson, encodingTablesAsFile, ownPaths],
   // By default this is a warning, and the program fails only when it reaches the import.
   onLog: (level, log, report) => report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),

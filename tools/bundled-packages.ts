@@ -12,8 +12,6 @@ const namesOwnLocation = /\b(__dirname|__filename|import\.meta\.\w+|_*require(\(
 const workWhenMoved: Readonly<Record<string, string>> = {
   '@colors/colors': 'Only a message of it mentions __dirname.',
   '@grpc/grpc-js': 'Its .proto files serve only the image builds of dockerode, and Homeostat builds no image.',
-  '@platformatic/kafka':
-    'It looks for a native checksum, and otherwise uses its own. Homeostat uses no schema registry.',
   dockerode: 'Its .proto files serve only image builds.',
   ink: 'Only under DEV=true does it look for files, and it runs without them.',
   ssh2: 'Its WebAssembly is inline, and its one program is for Windows.',

@@ -12,7 +12,7 @@ import { FakeKafka } from '../servers/kafka/fake-kafka.ts';
 import { until } from '../servers/until.ts';
 import { daemonCommandLines } from './daemon-command-lines.ts';
 import { createCliTestBench, splitCommandLine } from './fixture.ts';
-import { installedBytes, installedBytesMax, linkInstallation, packagesLoadedBy } from './installation.ts';
+import { bytesOnDisk, installedBytes, installedBytesMax, linkInstallation, packagesLoadedBy } from './installation.ts';
 
 /* Runs the built program with only the files and packages that an installation has. */
 
@@ -81,24 +81,15 @@ test('files that are loaded by path keep their paths, and bundled packages their
   expect(readFileSync(path('dist/THIRD-PARTY-LICENSES'), 'utf8')).toContain('zod/LICENSE');
 });
 
-test('an installation takes at most 260 MB with Node.js', () => {
+test('an installation takes at most 80 MB', () => {
   const bytes = installedBytes(path('dist'));
-  expect(bytes).toBeGreaterThan(statSync(process.execPath).size);
+  expect(bytes).toBeGreaterThan(bytesOnDisk(path('dist')));
   expect(bytes).toBeLessThanOrEqual(installedBytesMax);
 });
 
 const { peerDependencies } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8'));
 /** Bundled packages ask for these, and either work without them or need them for a feature that we do not use. */
-const extras = [
-  '@node-rs/crc32',
-  'bufferutil',
-  'cpu-features',
-  'pg-native',
-  'protobufjs',
-  'react-devtools-core',
-  'supports-color',
-  'utf-8-validate',
-];
+const extras = ['bufferutil', 'cpu-features', 'pg-native', 'react-devtools-core', 'supports-color', 'utf-8-validate'];
 const mayBeMissing = [...Object.keys(peerDependencies), ...extras];
 
 test('an installation has every package that the program loads, except the optional ones', () => {

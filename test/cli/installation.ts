@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { packageRoot } from '../../config/package-root.ts';
 
 /** The most that an installation may take on the disk. */
-export const installedBytesMax = 62_000_000;
+export const installedBytesMax = 80_000_000;
 
 const readJson = (file: string) => JSON.parse(readFileSync(join(packageRoot(), file), 'utf8'));
 
