@@ -1,4 +1,5 @@
-import * as client from '@platformatic/kafka';
+import type { Connection } from '@platformatic/kafka';
+import * as client from '@platformatic/kafka/apis';
 import { electLeadersCodecs } from './elect-leaders.ts';
 
 /* All Kafka requests that the agent sends, each in a version that the connection's broker supports. */
@@ -55,22 +56,22 @@ export type BrokerApiVersions = ReadonlyMap<number, { readonly minVersion: numbe
  * The API versions that each connection's broker supports. They cannot change during a connection, because an upgrade
  * restarts the broker.
  */
-const offered = new WeakMap<client.Connection, BrokerApiVersions>();
+const offered = new WeakMap<Connection, BrokerApiVersions>();
 
 /** Sends ApiVersions in version 0, which every broker answers, authenticated or not. */
-export async function negotiateApiVersions(connection: client.Connection): Promise<BrokerApiVersions> {
+export async function negotiateApiVersions(connection: Connection): Promise<BrokerApiVersions> {
   const { apiKeys } = await client.apiVersionsV0.api.async(connection, '', '');
   const versions = new Map(apiKeys.map((one) => [one.apiKey, one]));
   offered.set(connection, versions);
   return versions;
 }
 
-export const apiVersionsOf = (connection: client.Connection): BrokerApiVersions => offered.get(connection) ?? new Map();
+export const apiVersionsOf = (connection: Connection): BrokerApiVersions => offered.get(connection) ?? new Map();
 
 interface Codec<Request extends unknown[], Response> {
   readonly key: number;
   readonly version: number;
-  readonly async: (connection: client.Connection, ...request: Request) => Promise<Response>;
+  readonly async: (connection: Connection, ...request: Request) => Promise<Response>;
 }
 
 const clientCodecs = Object.values(client).flatMap((one) => (one as { api?: Codec<[], unknown> } | null)?.api ?? []);
@@ -103,7 +104,7 @@ function api<Request extends unknown[], Response>(
      * Sends the request. Rejects with `KafkaApiUnavailableError` if there is no common version, because a broker closes
      * the connection on an unsupported one.
      */
-    send(connection: client.Connection, ...request: Request): Promise<Response> {
+    send(connection: Connection, ...request: Request): Promise<Response> {
       const codec = offered.has(connection) ? codecFor(apiVersionsOf(connection)) : preferred;
       return codec?.async(connection, ...request) ?? Promise.reject(new KafkaApiUnavailableError(name, 'unsupported'));
     },

@@ -1,4 +1,4 @@
-import type { describeQuorumV2 } from '@platformatic/kafka';
+import type { describeQuorumV2 } from '@platformatic/kafka/apis';
 import {
   describeConfigs,
   describeQuorum,

@@ -1,4 +1,4 @@
-import type { metadataV12 } from '@platformatic/kafka';
+import type { metadataV12 } from '@platformatic/kafka/apis';
 import {
   describeConfigs,
   type KafkaApiUnavailability,

@@ -1,4 +1,5 @@
-import type { Connection, offsetFetchV7 } from '@platformatic/kafka';
+import type { Connection } from '@platformatic/kafka';
+import type { offsetFetchV7 } from '@platformatic/kafka/apis';
 import type { ConsumerGroup, ConsumerGroupQuery } from '../../collectors/shared/consumers/facts.ts';
 import {
   apiVersionsOf,

@@ -1,4 +1,4 @@
-import type { metadataV12 } from '@platformatic/kafka';
+import type { metadataV12 } from '@platformatic/kafka/apis';
 import type { Clock } from '../../agent/ports.ts';
 import * as apis from './apis.ts';
 import { type BrokerConnections, BrokerUnreachableError } from './brokers.ts';

@@ -1,4 +1,4 @@
-import type { describeLogDirsV4 } from '@platformatic/kafka';
+import type { describeLogDirsV4 } from '@platformatic/kafka/apis';
 import type { KafkaApiUnavailability } from './apis.ts';
 
 export interface KafkaPartition {

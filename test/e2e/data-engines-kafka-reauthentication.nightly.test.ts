@@ -1,4 +1,4 @@
-import { metadataV12 } from '@platformatic/kafka';
+import { metadataV12 } from '@platformatic/kafka/apis';
 import { expect, onTestFinished, test } from 'vitest';
 import { BrokerConnections } from '../../engines/kafka/brokers.ts';
 import { kafkaSettings } from '../../engines/kafka/settings.ts';

@@ -1,9 +1,5 @@
-import {
-  type consumerGroupDescribeV0,
-  decodeConsumerProtocolAssignment,
-  decodeConsumerProtocolSubscription,
-  type describeGroupsV5,
-} from '@platformatic/kafka';
+import { decodeConsumerProtocolAssignment, decodeConsumerProtocolSubscription } from '@platformatic/kafka';
+import type { consumerGroupDescribeV0, describeGroupsV5 } from '@platformatic/kafka/apis';
 import type { ConsumerGroup, GroupMember } from '../../../collectors/shared/consumers/facts.ts';
 import { consumerGroupDescribeApi, describeGroups } from '../apis.ts';
 import type { BrokerConnections } from '../brokers.ts';

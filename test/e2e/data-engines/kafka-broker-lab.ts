@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { Connection, offsetCommitV9, Producer } from '@platformatic/kafka';
+import { Connection, Producer } from '@platformatic/kafka';
+import { offsetCommitV9 } from '@platformatic/kafka/apis';
 import { describeConfigs } from '../../../engines/kafka/apis.ts';
 import { configResourceOf, writeConfigs } from '../../../engines/kafka/requests.ts';
 import { dayMs } from '../../../model/time.ts';

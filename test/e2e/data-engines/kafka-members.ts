@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:net';
-import { Connection, describeConfigsV4, metadataV12 } from '@platformatic/kafka';
+import { Connection } from '@platformatic/kafka';
+import { describeConfigsV4, metadataV12 } from '@platformatic/kafka/apis';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { writeConfigs } from '../../../engines/kafka/requests.ts';
 import { replicationThrottleConfigKeys, type ThrottleResource } from '../../../engines/kafka/throttles.ts';

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { type Connection, type listOffsetsV7, protocolAPIsById, Reader } from '@platformatic/kafka';
+import { type Connection, protocolAPIsById, Reader } from '@platformatic/kafka';
+import type { listOffsetsV7 } from '@platformatic/kafka/apis';
 import * as apis from '../../../engines/kafka/apis.ts';
 import { earliestOffsetTime, latestOffsetTime } from '../../../engines/kafka/read-groups.ts';
 

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { Connection, type listOffsetsV7, Reader, TimeoutError } from '@platformatic/kafka';
+import { Connection, Reader, TimeoutError } from '@platformatic/kafka';
+import type { listOffsetsV7 } from '@platformatic/kafka/apis';
 import { responseDespitePartialErrors } from '../../../engines/kafka/apis.ts';
 import { earliestOffsetTime, latestOffsetTime } from '../../../engines/kafka/read-groups.ts';
 import { activeChannel, type Channel, type Transport } from './channel.ts';
