@@ -12,7 +12,7 @@ const example = join(import.meta.dirname, '../../examples/mlflow');
 const read = (name: string) => readFileSync(join(example, name), 'utf8');
 
 test('examples/mlflow goes from export through training to promotion', { timeout: 1_800_000 }, async () => {
-  const python = await pythonWith(read('requirements.txt').trim().split('\n'));
+  const python = await pythonWith(read('requirements.txt').trim().split('\n'), example);
   const mlflow = await startMlflow(python, 21524);
   onTestFinished(mlflow.stop);
   const bench = createCliTestBench();

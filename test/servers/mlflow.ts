@@ -11,7 +11,7 @@ const run = promisify(execFile);
 
 /** The server without its web UI, pandas, scikit-learn and the like: a quarter of the full package. */
 const serverPackages = [
-  'mlflow-skinny==3.18.2',
+  'mlflow-skinny==3.19.0',
   'aiohttp<4',
   'alembic<2',
   'flask<4',
@@ -27,13 +27,16 @@ export const offlineMlflowEnv = {
   MLFLOW_SERVER_ENABLE_JOB_EXECUTION: 'false',
 };
 
-/** A cached virtual environment with these packages. Debian has no `ensurepip`, so the system's pip fills it. */
-export async function pythonWith(packages: readonly string[] = serverPackages): Promise<string> {
+/**
+ * A cached virtual environment with these packages. Debian has no `ensurepip`, so the system's pip fills it.
+ * @param cwd a folder whose `.python-version` chooses the Python
+ */
+export async function pythonWith(packages: readonly string[] = serverPackages, cwd?: string): Promise<string> {
   const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'homeostat');
   const folder = join(cache, `mlflow-${hash('sha256', packages.join()).slice(0, 8)}`);
   const [python, done] = [join(folder, 'bin/python'), join(folder, 'installed')];
   if (existsSync(done) && existsSync(python)) return python;
-  await run('python3', ['-m', 'venv', '--clear', '--without-pip', folder]);
+  await run('python3', ['-m', 'venv', '--clear', '--without-pip', folder], { cwd });
   await run('python3', ['-m', 'pip', '--python', python, 'install', '--quiet', '--no-compile', ...packages]);
   writeFileSync(done, '');
   return python;

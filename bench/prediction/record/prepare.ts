@@ -38,7 +38,7 @@ async function buildJava(app: string): Promise<void> {
   const project = `<modelVersion>4.0.0</modelVersion>${coordinates('bench:service:1')}`;
   writeFileSync(join(app, 'pom.xml'), `<project>${project}<dependencies>${dependencies}</dependencies></project>`);
   await run('mvn', ['-q', 'dependency:copy-dependencies', '-DoutputDirectory=jars'], app);
-  await run('javac', ['-cp', 'jars/*', 'Service.java'], app);
+  await run('javac', ['--release', '17', '-cp', 'jars/*', 'Service.java'], app);
 }
 
 /** Unpacked rather than installed, so that no service starts on the machine. */
