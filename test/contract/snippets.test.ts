@@ -6,6 +6,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import { createCliProgram } from '../../cli/command-tree.ts';
 import type { CliHost } from '../../cli/io.ts';
+import { parseCommands } from '../../config/commands/read-commands.ts';
+import { commandKinds } from '../../config/commands/schema.ts';
 import { createCliTestBench, splitCommandLine } from '../cli/fixture.ts';
 import { canRun } from '../servers/availability.ts';
 
@@ -39,6 +41,7 @@ function keysOf({ language, text }: Snippet): string[] {
 const ownFormats = [
   ...filesOf('docs/reference/*.schema.json').map((file) => Object.keys(JSON.parse(read(file)).properties ?? {})),
   Object.keys(parse(read('charts/homeostat/values.yaml'))),
+  [...commandKinds],
 ];
 /** Matches fragments of Homeostat's own files, which lack an identifying top-level key. */
 const ownFragments =
@@ -103,6 +106,12 @@ describe('the guides', () => {
     const lines = [...read(page).matchAll(/(?:^|`)(?:\.\/bin\/)?homeostat ([^`#\n]+)/gm)].map(([, line]) => line!);
     expect(lines).not.toEqual([]);
     expect((await Promise.all(lines.map(usageErrorOf))).filter((error) => error !== null)).toEqual([]);
+  });
+
+  test('every commands.yaml loads', () => {
+    const files = blocks.filter(({ text }) => text.startsWith('# commands.yaml\n'));
+    expect(files).not.toEqual([]);
+    for (const { file, text } of files) expect(parseCommands(text, file)).toMatchObject({ ok: true });
   });
 
   test.each([
