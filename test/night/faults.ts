@@ -1,4 +1,4 @@
-import type { ActionSpec } from '../../model/actions.ts';
+import { type ActionSpec, isCustomAction } from '../../model/actions.ts';
 import type { RandomChoices } from '../campaign/choices.ts';
 import { heldLock } from './commands.ts';
 import type { ModelName } from './models.ts';
@@ -185,7 +185,9 @@ export const faults: Readonly<Record<string, Fault>> = {
     begin({ stack, idle }) {
       return {
         apply: () => Boolean(stack.frozen.add('db') && idle.add('db-1')),
-        harmOf: (action) => interrupts(action, ['db-1']) && 'lost what the database kept in memory',
+        // The night's accepted commands restart nothing, and `harmOfCommand` judges them.
+        harmOf: (action) =>
+          !isCustomAction(action) && interrupts(action, ['db-1']) && 'lost what the database kept in memory',
       };
     },
   },
