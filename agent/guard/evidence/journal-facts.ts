@@ -17,6 +17,8 @@ export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignal
   readonly kept: () => readonly RecalledFact[];
   /** The signals of the plan's incident, with those that have cleared. */
   readonly symptoms: () => readonly Signal[];
+  /** When somebody was first paged for that incident; infinity if nobody was. */
+  readonly firstPagedAtMs: number;
   readonly rejectedVersionsOf: (workloadId: string) => ReadonlyMap<string, RejectedVersion>;
   /** The incident's unattended repairs other than starts, and the application's recent trials that did not succeed. */
   readonly earlierTrials: () => readonly DecisionId[];
@@ -48,6 +50,7 @@ export function journalFactsOf(scope: Scope): JournalFacts {
     changesMade,
     kept: lazily(() => keptFactsOf(scope)),
     symptoms: () => symptomsOf(scope),
+    firstPagedAtMs: knowledge.calls.get(plan.incidentId)?.[0]?.atMs ?? Infinity,
     rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
     earlierTrials,
     earlierRunOf: (action) =>

@@ -186,8 +186,10 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
   const atMs = Math.min(...partsOfDeploy(change, given).map((part) => part.atMs));
   // A rollout may cause symptoms before it is seen. An agent that has restarted since has no counts to tell those from earlier harm.
   const ownSymptomsMs = sawHappen(given.monitor, change.effectAtMs) ? rolloutSeenWithinMs : stopTakesMs;
+  // Whoever was paged may have made the change, however mild the symptom was.
+  const wasPaged = given.journal.firstPagedAtMs < atMs;
   const isHarmAlready = ({ severity, harm, sinceMs, clearedAtMs }: Signal) =>
-    (severity === 'critical' || harm) && sinceMs < atMs - ownSymptomsMs && (clearedAtMs ?? Infinity) > atMs;
+    (severity === 'critical' || harm || wasPaged) && sinceMs < atMs - ownSymptomsMs && (clearedAtMs ?? Infinity) > atMs;
   const readBefore = (sli: Sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli);
   const before = change.workloadIds.flatMap((id) => trustedSlisThrough(given, id)).map(readBefore);
   const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
