@@ -11,6 +11,7 @@ import type { Observation } from '../model/observation.ts';
 import type { PatchPreview, PatchRequest } from '../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
 import type { BriefQuestion } from '../model/plans/brief.ts';
+import type { WrittenStepPreview, WrittenStepRequest } from '../model/plans/written-repair.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import type { ClusterSnapshot } from '../model/simulation/cluster-snapshot.ts';
 import type { Statement } from '../model/statement.ts';
@@ -194,6 +195,10 @@ export interface Actuator {
   readonly cleanUp?: ((report: (problem: string) => void, isUnderWay?: IsUnderWay) => void) | undefined;
   /** Dry-runs a patch and changes nothing. Its target is in the collector's inventory before `done` is called. */
   readonly previewPatch?: ((request: PatchRequest, done: (preview: PatchPreview) => void) => void) | undefined;
+  /** Checks a step that the model wrote, and binds it to the present container or setting. It changes and runs nothing. */
+  readonly previewWritten?:
+    | ((request: WrittenStepRequest, done: (preview: WrittenStepPreview) => void) => void)
+    | undefined;
 }
 
 /** Append-only and hash-chained. When `append` returns, the rows are durable; a failed append throws and stops the agent. */

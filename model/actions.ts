@@ -20,6 +20,7 @@ import { pageActions } from './actions/page.ts';
 import { patchActions } from './actions/patch.ts';
 import { resourceActions } from './actions/resource.ts';
 import { workloadActions } from './actions/workload.ts';
+import { writtenActions } from './actions/written.ts';
 import type { EntityKind, EntityRef } from './entity.ts';
 import { translated } from './messages/language.ts';
 
@@ -38,6 +39,7 @@ const entries = {
   ...containmentActions,
   ...overrideActions,
   ...resourceActions,
+  ...writtenActions,
 };
 
 export type BuiltInActionName = keyof typeof entries;

@@ -9,6 +9,7 @@ import type { Operator } from './plans/approval.ts';
 import type { MenuChoice } from './plans/brief.ts';
 import type { MoveBasis } from './plans/moves.ts';
 import { capacityPlanKinds, type PlanKind, patchPlanKinds, planKindOf } from './plans/plan-kind.ts';
+import type { WrittenClaims } from './plans/written-repair.ts';
 import type { Signal } from './signal.ts';
 import type { Statement } from './statement.ts';
 
@@ -216,6 +217,8 @@ export interface Proposer {
   readonly remembered?: DecisionId;
   /** The healthy instances that an ordered restart leaves out, because the guard denies the whole. */
   readonly leftOut?: readonly string[];
+  /** Set for a repair that the model wrote, and for its request to read. */
+  readonly written?: WrittenClaims;
 }
 
 export interface PlanProposal extends Proposer {

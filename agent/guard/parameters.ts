@@ -14,6 +14,7 @@ import { packageNamePattern, packageVersionPattern } from '../../model/patching/
 import { canonicalIpAddress } from '../../model/security/address.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { preparedPatchSchema } from './prepared-patch-schema.ts';
+import { preparedCommandSchema, preparedSettingSchema } from './written-step-schemas.ts';
 
 /*
  * Runtime schemas for the catalogue's action parameters. A plan may come from a file, an LLM or a journal, so it is
@@ -43,6 +44,10 @@ function valueSchema(parameter: ActionParameter): z.ZodType {
       return z.array(address).min(1).max(parameter.lengthMax);
     case 'prepared-patch':
       return preparedPatchSchema;
+    case 'prepared-command':
+      return preparedCommandSchema;
+    case 'prepared-setting':
+      return preparedSettingSchema;
     case 'package-changes':
       return z.array(packageChange).min(1).max(parameter.lengthMax);
   }

@@ -11,6 +11,13 @@ const pace = z.strictObject({ atOnce: count, slowest: count, setting: name, drop
 const part = z.strictObject({ of: z.enum(['lines', 'items']), at: count, before: name, after: name });
 const references = z.array(z.strictObject({ from: name, to: name }));
 
+export const fieldSourceSchema = z.strictObject({
+  owner: name,
+  field: name,
+  reverts: z.enum(['at-once', 'at-deploy', 'never']),
+  resolve: name.optional(),
+});
+
 /** The shape of a `PreparedPatch`. Which fields it may change is up to the integration that applies it. */
 export const preparedPatchSchema = z.strictObject({
   object: z.strictObject({ kind: name, namespace: name.nullable(), name }),
@@ -24,14 +31,7 @@ export const preparedPatchSchema = z.strictObject({
   surgeIds: names.optional(),
   pace: z.strictObject({ before: pace, after: pace }).optional(),
   owner: name.nullable(),
-  source: z
-    .strictObject({
-      owner: name,
-      field: name,
-      reverts: z.enum(['at-once', 'at-deploy', 'never']),
-      resolve: name.optional(),
-    })
-    .optional(),
+  source: fieldSourceSchema.optional(),
   dataHolderIds: names.optional(),
   demands: z.strictObject({
     wider: z.array(z.enum(widerPatches)).optional(),

@@ -1,10 +1,11 @@
 /*
- * The schema of one action parameter. Parameters are strictly typed and never hold shell commands.
+ * The schema of one action parameter. Parameters are strictly typed, and only `command.run` holds a shell command.
  * `agent/guard/parameters.ts` checks every plan against these schemas.
  */
 
 import type { PreparedPatch } from '../patches/prepared-patch.ts';
 import { type PackageChange, packageChangesMax } from '../patching/patch.ts';
+import type { PreparedCommand, PreparedSetting } from '../plans/written-repair.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type ActionParameter = { readonly nullable?: true; readonly optional?: true } & (
@@ -14,7 +15,7 @@ export type ActionParameter = { readonly nullable?: true; readonly optional?: tr
   | { readonly type: 'choice'; readonly of: readonly string[] }
   | { readonly type: 'addresses'; readonly lengthMax: number }
   | { readonly type: 'word'; readonly pattern: RegExp }
-  | { readonly type: 'prepared-patch' }
+  | { readonly type: 'prepared-patch' | 'prepared-command' | 'prepared-setting' }
   | { readonly type: 'package-changes'; readonly lengthMax: number }
 );
 
@@ -55,6 +56,8 @@ export const packageChangesParam: TypedParameter<readonly PackageChange[]> = {
 };
 
 export const preparedPatchParam: TypedParameter<PreparedPatch> = { type: 'prepared-patch' };
+export const preparedCommandParam: TypedParameter<PreparedCommand> = { type: 'prepared-command' };
+export const preparedSettingParam: TypedParameter<PreparedSetting> = { type: 'prepared-setting' };
 
 /** IP addresses in their canonical spelling; no ranges. */
 export const addressesParam: TypedParameter<readonly string[]> = {

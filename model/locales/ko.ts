@@ -1,6 +1,7 @@
 import { agentTexts } from './ko/agent.ts';
 import { apiTexts } from './ko/api.ts';
 import { autonomyTexts } from './ko/autonomy.ts';
+import { briefSettingTexts } from './ko/brief-settings.ts';
 import { briefingTexts } from './ko/briefing.ts';
 import { captureTexts } from './ko/capture.ts';
 import { changeSetTexts } from './ko/change-sets.ts';
@@ -52,6 +53,7 @@ import { healthTexts } from './ko/health.ts';
 import { historyTexts } from './ko/history.ts';
 import { investigateTexts } from './ko/investigate.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
+import { keepTexts } from './ko/keep.ts';
 import { lookTexts } from './ko/looks.ts';
 import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
@@ -97,6 +99,10 @@ import { viewsTexts } from './ko/views.ts';
 import { webTexts } from './ko/web.ts';
 import { whatBreaksNextTexts } from './ko/what-breaks-next.ts';
 import { workScreenTexts } from './ko/work-screens.ts';
+import { writtenCardTexts } from './ko/written-cards.ts';
+import { writtenGuardTexts } from './ko/written-guard.ts';
+import { writtenPlanningTexts } from './ko/written-planning.ts';
+import { writtenStepTexts } from './ko/written-steps.ts';
 
 /**
  * The Korean translations, keyed by their English text. Each file is named after the source folder that uses its texts.
@@ -202,4 +208,10 @@ export const ko: Readonly<Record<string, string>> = {
   ...reviewTexts,
   ...commandRunTexts,
   ...commandsFileTexts,
+  ...briefSettingTexts,
+  ...keepTexts,
+  ...writtenCardTexts,
+  ...writtenStepTexts,
+  ...writtenGuardTexts,
+  ...writtenPlanningTexts,
 };

@@ -1,0 +1,2 @@
+/** Keeping a repair, and faults that return. */
+export const keepTexts = {};

@@ -1,0 +1,2 @@
+/** How a written repair is shown to its approver. */
+export const writtenCardTexts = {};

@@ -1,0 +1,2 @@
+/** How the engines check and run the steps of a written repair. */
+export const writtenStepTexts = {};
