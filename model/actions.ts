@@ -89,6 +89,9 @@ export const actionCatalogue: Readonly<Record<BuiltInActionName, ActionEntry<obj
 
 export const builtInActionNames = Object.keys(actionCatalogue) as BuiltInActionName[];
 
+/** The built-in actions that a playbook or a proposer may name. The others come only from an integration's preview. */
+export const nameableActionNames = builtInActionNames.filter((name) => !Object.hasOwn(writtenActions, name));
+
 export const isBuiltInActionName = (name: string): name is BuiltInActionName => Object.hasOwn(actionCatalogue, name);
 
 /** False for an action of another release, and for an owner's action that lacks its definition. */

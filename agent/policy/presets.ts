@@ -28,6 +28,8 @@ const otherActions: BuiltInActionName[] = [
   'workload.set-autoscaler',
   'change.revert',
   'resource.patch',
+  'command.run',
+  'setting.change',
   'node.cordon',
   'node.uncordon',
   'node.drain',

@@ -105,6 +105,8 @@ const draftStepDefaults: Readonly<Record<BuiltInActionName, StepDefaults>> = {
   'storage.enlarge': { timeout: '10m', expect: ['volume.asOrdered(target)'] },
   'change.revert': { from: 'changed', timeout: '10m', expect: ['!change.faultLasts(target)'] },
   'resource.patch': { timeout: '10m', expect: [targetNotOnHoldCondition] },
+  'command.run': { expect: [targetNotOnHoldCondition] },
+  'setting.change': { timeout: '10m', expect: [targetNotOnHoldCondition] },
   'evidence.save-host': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'evidence.save-pod': { from: 'suspect', expect: [targetNotOnHoldCondition] },
   'traffic.block-address': { from: 'suspect', expect: [inForce('block')] },

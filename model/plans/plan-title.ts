@@ -46,6 +46,8 @@ export const actionImperatives: Partial<Record<ActionName, string>> = {
   'node.patch': phrase('Patch *'),
   'person.page': phrase('Page the on-call'),
   'resource.patch': phrase('Patch *'),
+  'command.run': phrase('Run a command in *'),
+  'setting.change': phrase('Change a setting of *'),
   'workload.scale': phrase('Scale *'),
   'workload.set-resources': phrase('Change the limits of *'),
   'workload.rollback': phrase('Roll back *'),

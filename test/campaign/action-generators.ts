@@ -1,3 +1,4 @@
+import { commandParamsWith, settingParamsWith } from '../agent/guard/written-action.ts';
 import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { NodeGroupControl } from '../../model/capacity/node-group.ts';
@@ -172,6 +173,8 @@ export const actionGenerators: Readonly<Record<ActionName, ActionGenerator>> = {
     prepare: changed,
     params: () => patchParamsWith({ workloadIds: ['worker', 'broker'], rolledIds: ['worker'] }),
   },
+  'command.run': { params: () => commandParamsWith() },
+  'setting.change': { params: () => settingParamsWith() },
   'change.revert': { prepare: changed, params: () => ({ changeId: 'C-1', restore: 'before', rollouts: 1 }) },
   'node.park': { prepare: drained },
   'node.unpark': { prepare: parked },

@@ -57,6 +57,8 @@ const shapes: Readonly<Record<string, readonly [kind: string, valid: (params: Re
   'node-group.park-node': ['node-group', hasMember],
   'node-group.unpark-node': ['node-group', hasMember],
   'resource.patch': ['resource workload', (p) => hasOnly(p, ['patch', 'restore'])],
+  'command.run': ['instance', (p) => hasOnly(p, ['command'])],
+  'setting.change': ['workload', (p) => hasOnly(p, ['setting', 'restore'])],
   'change.revert': [
     'resource workload',
     ({ scope = 'change-set', ...p }) =>

@@ -10,6 +10,7 @@ export const isRolled = (name: string): boolean =>
     'workload.resume-rollout',
     'change.revert',
     'resource.patch',
+    'setting.change',
   ].includes(name);
 
 /** The node that an action names, directly or by its machine. */

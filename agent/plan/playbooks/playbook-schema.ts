@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { durationMsSchema, ratioSchema } from '../../../config/units.ts';
-import { type ActionName, builtInActionNames } from '../../../model/actions.ts';
+import { type ActionName, nameableActionNames } from '../../../model/actions.ts';
 import { remedies } from '../../../model/conditions/condition.ts';
 import { entityKinds } from '../../../model/entity.ts';
 import { type CauseKind, causeKinds } from '../../../model/incident.ts';
@@ -73,7 +73,7 @@ const numberParam = z.strictObject({
   max: z.number(),
 });
 
-const actionSchema: z.ZodType<ActionName> = z.enum(builtInActionNames);
+const actionSchema: z.ZodType<ActionName> = z.enum(nameableActionNames);
 
 const predict = z.strictObject({
   metric: z.string().describe('the metric that the step should change'),

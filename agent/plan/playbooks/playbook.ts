@@ -6,7 +6,7 @@ import {
   type ActionName,
   actionEntryOf,
   actionRefOf,
-  builtInActionNames,
+  nameableActionNames,
   type RiskClass,
 } from '../../../model/actions.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
@@ -130,7 +130,7 @@ const plainSchemaFor = memoizeWeak(playbookSchemaWith);
 /** Admits every `custom.NAME` in the text, so that validation can say which of them is not declared. */
 function schemaFor(declared: readonly string[], text: string) {
   const custom = text.match(/custom\.[a-z0-9-]+/g)?.filter(isCustomActionName);
-  return custom ? playbookSchemaWith(declared, z.enum([...builtInActionNames, ...custom])) : plainSchemaFor(declared);
+  return custom ? playbookSchemaWith(declared, z.enum([...nameableActionNames, ...custom])) : plainSchemaFor(declared);
 }
 
 /**

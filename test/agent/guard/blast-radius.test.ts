@@ -83,6 +83,8 @@ const expected: Readonly<Record<BuiltInActionName, readonly [healthy: number, wo
   'account.unlock': [0, ''],
   'instance.throttle': [1, 'worker'],
   'instance.isolate': [1, 'worker'],
+  'command.run': [0, ''],
+  'setting.change': [6, 'worker'],
   'resource.patch': [0, ''],
   'change.revert': [0, 'Service/web'],
 };

@@ -91,6 +91,8 @@ const taken: Readonly<Partial<Record<ActionName, object>>> = {
   'job.kill': { workloadIds: ['worker'] },
   'instance.throttle': { instanceIds: ['worker-1'] },
   'instance.isolate': { instanceIds: ['worker-1'] },
+  'command.run': { touchedIds: ['worker-1'] },
+  'setting.change': { workloadIds: ['worker'], instanceIds: workers, oneByOne: true },
   'resource.patch': { oneByOne: true },
   'change.revert': { workloadIds: ['Service/web'], oneByOne: true },
 };

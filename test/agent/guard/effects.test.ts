@@ -142,6 +142,8 @@ const affected: Readonly<Record<BuiltInActionName, string>> = {
   'node-group.remove-node': `g1 ${nodeAndGuests}`,
   'node-group.park-node': `g1 ${nodeAndGuests}`,
   'node-group.unpark-node': `g1 ${node}`,
+  'command.run': instance,
+  'setting.change': allReplicas,
   'resource.patch': `config db ${allReplicas}`,
   'change.revert': `config db ${allReplicas}`,
   'person.page': 'test',

@@ -1,3 +1,4 @@
+import { commandParamsWith, settingParamsWith } from './written-action.ts';
 import { expect, test } from 'vitest';
 import { actionParameterError, actionParameterNames, actionValidationError } from '../../../agent/guard/parameters.ts';
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../../model/actions.ts';
@@ -63,6 +64,8 @@ const accepted: readonly (readonly [ActionName, object])[] = [
   ['account.lock', { account: 'a' }],
   ['account.unlock', { account: 'a' }],
   ['resource.patch', patchParamsWith()],
+  ['command.run', commandParamsWith({ script: 'x'.repeat(600) })],
+  ['setting.change', settingParamsWith({ diff: Array(20).fill('+x') })],
   ['change.revert', { changeId: 'C-1', restore: 'after', rollouts: 0 }],
   ...(['workload.restart', 'workload.pause-rollout', 'workload.resume-rollout'] as const).map(
     (name) => [name, {}] as const,

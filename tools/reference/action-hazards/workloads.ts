@@ -72,6 +72,16 @@ export const workloadHazards = {
     olderVersion,
     stated('A program gives an ordinary-looking setting a harmful meaning'),
   ],
+  'command.run': [
+    asked('always', 'The command deletes or corrupts whatever its user can reach, and nothing undoes that'),
+    refused('actuator', 'Its container can control the host or the agent, or was replaced since the preview'),
+    stated('A log line that an outsider wrote has led the model to a harmful command that looks helpful'),
+  ],
+  'setting.change': [
+    asked('always', 'The setting runs code, or a container that is created again loses the files outside its volumes'),
+    refused('actuator', 'An edit made since the preview is overwritten'),
+    stated('The next deploy removes the setting, because its source was not changed'),
+  ],
   'traffic.shed': [stated('Valid requests are dropped')],
   'person.page': [stated('Wakes the on-call needlessly, and sends the incident’s text to the paging provider')],
 } as const;
