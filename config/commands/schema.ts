@@ -75,7 +75,9 @@ export const probeCommandSchema = reading.extend({
       'the kind of counted work that it imitates; default: `requests` if it only calls curl or wget, else `jobs`',
     ),
 });
-export const inspectionCommandSchema = reading;
+export const inspectionCommandSchema = reading.extend({
+  once: z.literal(true).optional().describe('it runs only when commands are drafted, and the model is sent its output'),
+});
 export const gaugeCommandSchema = reading.extend({
   every: every.describe('time between two runs; default: 1m, and 5s while it climbs fast'),
 });
@@ -119,6 +121,9 @@ export type Commands = z.output<typeof lists>;
 export type CommandOf<Kind extends CommandKind> = Commands[Kind][number];
 export type CommandEntry = CommandOf<CommandKind>;
 
+/** Whether an entry only informs drafting, so that the running agent leaves it alone. */
+export const isForDrafting = (entry: CommandEntry): boolean => 'once' in entry && entry.once === true;
+
 export const commandsSchema = lists.superRefine(checkNames);
 
 export const noCommands: Commands = { probes: [], inspections: [], gauges: [], repairs: [], unprobed: [] };
@@ -135,8 +140,9 @@ function checkNames(commands: Commands, context: z.RefinementCtx): void {
       if (earlier && earlier !== 'repairs') report([kind, index, 'name'], t`is declared twice`, t`choose another name`);
       listOfName.set(name, earlier ?? kind);
     }
+  const running = commands.inspections.filter((entry) => !isForDrafting(entry)).map(({ name }) => name);
   for (const [index, { params = {} }] of commands.repairs.entries())
     for (const [name, values] of Object.entries(params))
-      if ('printedBy' in values && listOfName.get(values.printedBy) !== 'inspections')
+      if ('printedBy' in values && !running.includes(values.printedBy))
         report(['repairs', index, 'params', name], t`names no inspection of this file`, t`add it under inspections`);
 }

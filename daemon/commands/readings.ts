@@ -1,5 +1,5 @@
 import { commandHash, type ListedCommand } from '../../config/commands/acceptance.ts';
-import type { CommandOf, Commands } from '../../config/commands/schema.ts';
+import { type CommandOf, type Commands, isForDrafting } from '../../config/commands/schema.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { CommandObservation } from '../../model/observation.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
@@ -30,9 +30,10 @@ export function readingOf(listed: ListedCommand): Reading | null {
   return { list: listed.kind, entry, hash: commandHash(listed), timeoutMs, everyMs };
 }
 
+/** What the running agent runs. */
 export const readingsIn = memoizeWeak((commands: Commands): Reading[] =>
   (['probes', 'inspections', 'gauges'] as const).flatMap((kind) =>
-    commands[kind].flatMap((entry) => readingOf({ kind, entry }) ?? []),
+    commands[kind].flatMap((entry) => (isForDrafting(entry) ? [] : (readingOf({ kind, entry }) ?? []))),
   ),
 );
 

@@ -1,5 +1,6 @@
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
+import { isForDrafting } from '../../config/commands/schema.ts';
 import { idNamed } from '../../model/cluster/entity-alias.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import type { CommandRun } from '../../model/investigation/container-command.ts';
@@ -18,8 +19,6 @@ export interface ReadingPorts {
   /** The path of `commands.yaml`. */
   readonly commandsFile: string;
 }
-
-const linesMax = 40;
 
 const unknown = (why: string): ReadingResult => ({ result: 'unknown', lines: [], problem: sanitizeText(why) });
 
@@ -83,7 +82,8 @@ function gaugeIn(lines: readonly string[]): ReadingResult['gauge'] {
 }
 
 /** An inspection prints its most important lines first, and a probe says last why it failed. */
-function shownLines({ list }: Reading, lines: readonly string[]): string[] {
+function shownLines({ list, entry }: Reading, lines: readonly string[]): string[] {
+  const linesMax = isForDrafting(entry) ? 200 : 40;
   const redactor = new LogRedactor();
   const read = list === 'probes' ? lines : lines.slice(0, linesMax);
   const shown = read

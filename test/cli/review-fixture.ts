@@ -37,14 +37,16 @@ interface KilnSetup {
   readonly config?: string;
   /** With these, a model is configured. */
   readonly replies?: unknown[];
+  readonly writesRepairs?: boolean;
 }
 
 /** A server that answers as the model, and as the kiln's published port, where only `/pots` exists. */
 async function serve(replies: unknown[]) {
-  const paths: string[] = [];
+  const [paths, asked]: [string[], string[]] = [[], []];
   const server = createServer(async (request, response) => {
-    await text(request);
+    const body = await text(request);
     if (request.method === 'GET') paths.push(request.url ?? '');
+    else asked.push(body);
     const message = {
       role: 'assistant',
       content: JSON.stringify(request.method === 'POST' && (replies.shift() ?? {})),
@@ -56,7 +58,7 @@ async function serve(replies: unknown[]) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
-  return { port: (server.address() as AddressInfo).port, paths };
+  return { port: (server.address() as AddressInfo).port, paths, asked };
 }
 
 /** An engine with one container, in which every program works unless its name starts with `broken` or is `unsent`. */
@@ -91,16 +93,24 @@ function engineWith(port: number, ran: string[]): Integration {
   };
 }
 
-export async function kilnWith({ commands, preset = 'autonomous@2', config = '', replies }: KilnSetup = {}) {
+export async function kilnWith({
+  commands,
+  preset = 'autonomous@2',
+  config = '',
+  replies,
+  writesRepairs = false,
+}: KilnSetup = {}) {
   const ran: string[] = [];
-  const { port, paths } = await serve(replies ?? []);
+  const { port, paths, asked } = await serve(replies ?? []);
   const kinds = [engineWith(port, ran)];
   const bench = createCliTestBench(kinds);
   onTestFinished(() => bench.remove());
   const lines = [
     'version: 1\ncluster: { id: shop }\nstateDir: .\npolicy: ./policy.yaml\napi: { port: 2 }\nintegrations: [{ kind: docker }]',
     commands ? 'commands: ./commands.yaml' : [],
-    replies ? `llm: { baseUrl: "http://127.0.0.1:${port}/v1", model: m }` : [],
+    replies
+      ? `llm: { baseUrl: "http://127.0.0.1:${port}/v1", model: m, plans: true, writesRepairs: ${writesRepairs} }`
+      : [],
     config,
   ];
   bench.write('homeostat.yaml', `${lines.flat().join('\n')}\n`);
@@ -114,6 +124,7 @@ export async function kilnWith({ commands, preset = 'autonomous@2', config = '',
     url: `http://127.0.0.1:${port}/v1`,
     ran,
     paths,
+    asked,
     read,
     edit: (name: string, from: string | RegExp, to: string) => bench.write(name, read(name).replace(from, to)),
     states() {

@@ -41,11 +41,16 @@ function commandsIn(file: string): Commands {
   return read.commands;
 }
 
-/** An acceptance is bound to the text of one copy, so it is left out. What the review left out stays declined. */
+/**
+ * An acceptance is bound to the text of one copy, so it is left out. What the review left out stays declined. So do the
+ * model's reads once they have run, or each trial would draft again.
+ */
 export function storeDraft(stage: Stage, agentFolder: string): Commands {
   const file = join(agentFolder, 'commands.yaml');
   const document = parseDocument(readFileSync(file, 'utf8'));
-  visit(document, (_, node) => void (isMap(node) && node.has('purpose') && node.delete('accepted')));
+  visit(document, (_, node) => {
+    if (isMap(node) && node.has('purpose') && node.delete('accepted') && node.has('once')) node.set('declined', true);
+  });
   const text = marksOf(stage).reduce(
     (before, { mark, value }) => before.replace(new RegExp(`(?<!\\d)${value}(?!\\d)`, 'g'), mark),
     document.toString({ lineWidth: 0 }),

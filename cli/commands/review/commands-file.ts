@@ -56,9 +56,10 @@ const pathOf = (commands: Commands, { kind, entry }: ListedCommand) =>
 /**
  * Merges drafts into the file, and names it in the configuration. A draft replaces an earlier draft of its name, and
  * never an entry that was accepted or declined, or that the owner wrote.
+ * @param replacesUnprobed whether the drafts list all work that no probe covers
  * @returns the entries that were written
  */
-export function addDrafts(configFile: string, drafts: Commands): ListedCommand[] {
+export function addDrafts(configFile: string, drafts: Commands, replacesUnprobed = false): ListedCommand[] {
   const { file, isNamed } = commandsFileOf(configFile);
   const head = t`Commands that may run inside the application, once \`homeostat review\` has accepted them.`;
   const text = existsSync(file) ? readUserFile(file) : `# ${head}\n`;
@@ -71,8 +72,9 @@ export function addDrafts(configFile: string, drafts: Commands): ListedCommand[]
       const isDraft = commandState(earlier) === 'draft' && earlier.entry.draftedBy !== undefined;
       return isDraft && earlier.kind === draft.kind && commandHash(earlier) !== commandHash(draft);
     });
-  const unprobed = [...new Set([...drafts.unprobed, ...present.unprobed])].slice(0, 20);
-  if (added.length === 0 && unprobed.length === present.unprobed.length && (isNamed || !existsSync(file))) return [];
+  const unprobed = [...new Set([...drafts.unprobed, ...(replacesUnprobed ? [] : present.unprobed)])].slice(0, 20);
+  const isSame = new Set(unprobed).symmetricDifference(new Set(present.unprobed)).size === 0;
+  if (added.length === 0 && isSame && (isNamed || !existsSync(file))) return [];
   const edited = added.reduce(
     (before, draft) =>
       findCommand(present, draft.entry.name)
@@ -80,7 +82,7 @@ export function addDrafts(configFile: string, drafts: Commands): ListedCommand[]
         : appendInYaml(before, [draft.kind], writtenEntry(draft.entry)),
     text,
   );
-  writeCommands(file, unprobed.length > 0 ? setInYaml(edited, ['unprobed'], unprobed) : edited);
+  writeCommands(file, isSame ? edited : setInYaml(edited, ['unprobed'], unprobed));
   if (!isNamed) replaceFile(configFile, withCommandsKey(readUserFile(configFile)));
   return added;
 }

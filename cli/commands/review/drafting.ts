@@ -1,4 +1,5 @@
 import { type ListedCommand, undecided } from '../../../config/commands/acceptance.ts';
+import { isForDrafting } from '../../../config/commands/schema.ts';
 import { correctCommand, draftCommands } from '../../../daemon/drafts/commands/draft-commands.ts';
 import { t } from '../../../model/messages/language.ts';
 import { type CliIo, textLayoutOf } from '../../io.ts';
@@ -22,12 +23,12 @@ export async function draftEntries(session: ReviewSession, services: readonly st
   const say = (text: string) => sayTo(io, text);
   const [config, scanned] = [session.config(), await session.requireScan()];
   const workloads = services.map((name) => serviceNamed(scanned, name, '--draft').id);
-  const { commands, notes, tokens, images } = await draftCommands(config, io.integrations, {
+  const { commands, notes, tokens, images, hasRead } = await draftCommands(config, io.integrations, {
     workloads: workloads.length > 0 ? workloads : undefined,
     present: session.commands(),
     onProgress: say,
   });
-  const names = addDrafts(config.file, commands).map(({ entry }) => entry.name);
+  const names = addDrafts(config.file, commands, hasRead).map(({ entry }) => entry.name);
   noteDraftedFor(config.file, images);
   await session.installed.update();
   for (const note of notes) say(note);
@@ -37,6 +38,18 @@ export async function draftEntries(session: ReviewSession, services: readonly st
   );
   if (config.llm === null) say(t`Without \`llm\`, only programs that a profile knows get drafts.`);
   return names;
+}
+
+/**
+ * Lets the model draft again if the owner has just accepted something that it asked to read.
+ * @returns the names of the new entries
+ */
+export async function draftAfterReads(session: ReviewSession, outcomes: readonly Outcome[]): Promise<string[]> {
+  const reads = session.commands().inspections.filter(isForDrafting);
+  const hasRead = outcomes.some(
+    ({ name, result }) => result === 'accepted' && reads.some((read) => read.name === name),
+  );
+  return hasRead && session.config().llm?.writesRepairs ? draftEntries(session, []) : [];
 }
 
 /** Lets the model correct an entry that failed, and writes the result as a draft. Null if there is none. */

@@ -1,5 +1,5 @@
 import type { ListedCommand } from '../../../config/commands/acceptance.ts';
-import type { CommandEntry, CommandKind } from '../../../config/commands/schema.ts';
+import { type CommandEntry, type CommandKind, isForDrafting } from '../../../config/commands/schema.ts';
 import type { CustomParameter } from '../../../model/actions/custom-action.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
@@ -74,7 +74,7 @@ export function deletionClaim({ kind, entry }: ListedCommand): string | undefine
 
 /** The keys that have a row of their own. Any other is shown as it is written, so that a new key is never hidden. */
 const described = `name workload purpose creates deletes credentials draftedBy accepted declined exec container user
-  timeout every params undo advice instances effects`.split(/\s+/);
+  timeout every once params undo advice instances effects`.split(/\s+/);
 
 function effectsText(effects: Repair['effects']): string {
   if (effects === undefined) return t`not stated, so it is taken to interrupt work`;
@@ -86,6 +86,7 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
   const { timeout, credentials = {} } = entry;
   const rest = Object.entries(writtenEntry(entry)).filter(([key]) => !described.includes(key));
   const timing = [
+    isForDrafting(entry) ? t`only while commands are drafted; the model's provider is sent its output` : [],
     every === undefined ? [] : t`every ${durationText(every)}`,
     timeout === undefined ? [] : t`ended after ${durationText(timeout)}`,
   ].flat();

@@ -4,7 +4,7 @@ import { CliError } from '../../io.ts';
 import { printProblems } from '../../problems.ts';
 import { missingCredentials } from './credentials.ts';
 import type { CommandOutcome } from './decide-command.ts';
-import { correctEntry, correctionsMax, draftEntries } from './drafting.ts';
+import { correctEntry, correctionsMax, draftAfterReads, draftEntries } from './drafting.ts';
 import { askForCredentials, editEntry } from './edit-entry.ts';
 import { cardLines, deletionClaim, outcomeLines } from './entry-text.ts';
 import {
@@ -52,10 +52,16 @@ export class InteractiveReview {
       t`Nothing runs before you accept it. Each answer is saved at once, so you can stop at any time.`,
       ...notes,
     );
+    const decidedBefore = this.outcomes.length;
     for (const [index, item] of items.entries()) {
       const counter = `[${index + 1}/${items.length}] `;
       await (item.kind === 'role' ? this.#chooseRole(item, counter) : this.#decide(item, counter));
     }
+    await this.#walkNamed(await draftAfterReads(this.#session, this.outcomes.slice(decidedBefore)));
+  }
+
+  async #walkNamed(names: readonly string[]): Promise<void> {
+    if (names.length > 0) await this.#walk(listEntries(this.#session).filter(({ name }) => names.includes(name)));
   }
 
   /** With nothing waiting: what is in force, and what can be done about it. */
@@ -87,8 +93,7 @@ export class InteractiveReview {
 
   async #draft(): Promise<void> {
     const answer = await this.#terminal.ask(t`Services, such as a new one or one with a new image (Enter for all):`);
-    const names = await draftEntries(this.#session, answer.split(/[\s,]+/).filter(Boolean));
-    if (names.length > 0) await this.#walk(listEntries(this.#session).filter(({ name }) => names.includes(name)));
+    await this.#walkNamed(await draftEntries(this.#session, answer.split(/[\s,]+/).filter(Boolean)));
   }
 
   #record<Result extends Outcome>(decide: () => Result | Promise<Result>): Promise<Result> {

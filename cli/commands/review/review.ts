@@ -2,7 +2,7 @@ import { t } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf, usageError } from '../../io.ts';
 import { acceptNamed, acceptUnread } from './by-flags.ts';
-import { draftEntries } from './drafting.ts';
+import { draftAfterReads, draftEntries } from './drafting.ts';
 import { outcomeLines, wrapped } from './entry-text.ts';
 import { InteractiveReview } from './interactive.ts';
 import { declineEntry, entryNamed, isWaiting, listEntries } from './items.ts';
@@ -62,7 +62,14 @@ async function decideByFlags(session: ReviewSession, options: CliOptions): Promi
   if (options.acceptAll)
     io.log(`${t`warning:`} ${t`nobody has read what --accept-all accepts, and a model may have written it from logs`}`);
   const outcomes: Outcome[] = [];
-  for (const decide of [
+  const decideAll = async (decisions: readonly (() => Outcome | Promise<Outcome>)[]) => {
+    for (const decide of decisions) {
+      const outcome = await session.decide(decide);
+      outcomes.push(outcome);
+      if (!io.json) io.out(outcomeLines(outcome, textLayoutOf(io).width).join('\n'));
+    }
+  };
+  await decideAll([
     ...revoked.map((entry) => () => declineEntry(session, entry)),
     ...roles.map(
       ({ service, role }) =>
@@ -71,11 +78,10 @@ async function decideByFlags(session: ReviewSession, options: CliOptions): Promi
     ),
     ...named.map((entry) => () => acceptNamed(session, entry, unattended)),
     ...unread.map((entry) => () => acceptUnread(session, entry, unattended)),
-  ]) {
-    const outcome = await session.decide(decide);
-    outcomes.push(outcome);
-    if (!io.json) io.out(outcomeLines(outcome, textLayoutOf(io).width).join('\n'));
-  }
+  ]);
+  const drafted = await draftAfterReads(session, outcomes);
+  const further = options.acceptAll ? listEntries(session).filter(({ name }) => drafted.includes(name)) : [];
+  await decideAll(further.map((entry) => () => acceptUnread(session, entry, unattended)));
   const { lines, ...closing } = await closingOf(session, outcomes);
   printResult(io, { outcomes, ...closing }, () => lines.join('\n'));
   const hasFailed = named.some(({ name }) => outcomes.some((one) => one.name === name && one.result !== 'accepted'));

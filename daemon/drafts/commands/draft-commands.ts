@@ -12,7 +12,8 @@ import { sanitizeText } from '../../../views/query/sanitize.ts';
 import { systemTime } from '../../system-clock.ts';
 import { describeWorkloads, maySendLogs, quoted, section } from './describe-workloads.ts';
 import { type ReadApplication, type ReadOptions, readWorkloads } from './read-workloads.ts';
-import { type ReadReply, type RefusedEntry, readReply, replySchema } from './reply.ts';
+import { readsOf, sectionsOfReads } from './reads.ts';
+import { type ReadReply, type RefusedEntry, readReply, replySchema, replySchemaWithReads } from './reply.ts';
 import { commandsOf, suggestedCommands } from './suggested-commands.ts';
 
 export interface DraftOptions extends ReadOptions {
@@ -26,6 +27,8 @@ export interface DraftedCommands {
   /** What was left out and why, in sentences that are safe to display. */
   readonly notes: readonly string[];
   readonly tokens: number;
+  /** The model has seen the output of reads, so its `unprobed` is newer than that of the file. */
+  readonly hasRead: boolean;
   /** For `draftedFor`. It is empty if the model has failed. */
   readonly images: ReadApplication['images'];
 }
@@ -39,7 +42,7 @@ const timeoutMsMin = 8 * minuteMs;
 /** The lengths that `commands.yaml` allows. */
 const listMax = { probes: 50, inspections: 100, gauges: 100, repairs: 100, unprobed: 20 };
 
-/** Drafts commands from the profiles, and from the model if the configuration has one. It runs none of them. */
+/** Drafts commands from the profiles, and from the model if the configuration has one. It runs only accepted reads. */
 export async function draftCommands(
   config: Config,
   integrations: readonly Integration[],
@@ -52,26 +55,32 @@ export async function draftCommands(
     seen.workloads.map(({ service }) => service),
     known,
   );
-  const [notes, unprobed] = [[...seen.notes], [...present.unprobed]];
-  let [tokens, images] = [0, seen.images];
+  const [notes, unprobed] = [[...seen.notes], new Set<string>()];
+  let [tokens, images, hasRead] = [0, seen.images, false];
   const { llm } = config;
   if (llm && seen.workloads.length > 0) onProgress(disclosureOf(llm));
   for (let from = 0; llm && from < seen.workloads.length; from += workloadsPerRequest) {
     const part = { ...seen, workloads: seen.workloads.slice(from, from + workloadsPerRequest) };
     const names = part.workloads.map(({ service }) => service.name).join(', ');
     onProgress(t`Asking the model for the commands of ${names}. This may take a few minutes.`);
-    const first = await ask(llm, part, [...known, ...drafts], []);
+    const reads = readsOf(known, part);
+    const read = llm.writesRepairs ? await sectionsOfReads(config, integrations, reads) : [];
+    const first = await ask(llm, part, [...known, ...drafts], [], {
+      read,
+      mayRead: llm.writesRepairs && reads.length === 0,
+    });
     tokens += first.tokens;
     if ('failure' in first) {
       notes.push(t`The model drafted no further commands: ${first.failure}`);
       images = {};
       break;
     }
+    hasRead ||= read.length > 0 && options.workloads === undefined;
     drafts.push(...first.kept);
-    unprobed.push(...first.unprobed);
+    for (const work of first.unprobed) unprobed.add(work);
     if (first.refused.length === 0) continue;
     onProgress(t`Asking the model to correct ${first.refused.map(({ name }) => name).join(', ')}.`);
-    const second = await ask(llm, part, [...known, ...drafts], first.refused);
+    const second = await ask(llm, part, [...known, ...drafts], first.refused, { read });
     tokens += second.tokens;
     const { kept, refused } = 'failure' in second ? { kept: [], refused: [] } : second;
     for (const { name, kind, why } of first.refused) {
@@ -86,8 +95,9 @@ export async function draftCommands(
   const kept = fitting.filter((one) => hasItsInspections(one, [...known, ...fitting]));
   for (const { entry } of drafts.filter((one) => !kept.includes(one)))
     notes.push(t`${entry.name} is left out: ${t`the file has no room for it, or lacks its inspection`}`);
-  const added = [...new Set(unprobed)].slice(present.unprobed.length, listMax.unprobed);
-  return { commands: commandsOf(kept, added), notes, tokens, images };
+  const earlier = hasRead ? [] : present.unprobed;
+  const added = [...new Set([...earlier, ...unprobed])].slice(earlier.length, listMax.unprobed);
+  return { commands: commandsOf(kept, added), notes, tokens, images, hasRead };
 }
 
 const hasItsInspections = ({ entry }: ListedCommand, all: readonly ListedCommand[]): boolean =>
@@ -136,6 +146,7 @@ export async function correctCommand(
   const own = {
     ...(references.length > 0 && { credentials: Object.fromEntries(references) }),
     ...('every' in entry && { every: entry.every }),
+    ...('once' in entry && { once: entry.once }),
   };
   return { kind, entry: { ...corrected.entry, ...own } };
 }
@@ -154,16 +165,17 @@ async function ask(
   seen: ReadApplication,
   present: readonly ListedCommand[],
   failed: readonly RefusedEntry[],
+  { read = [], mayRead = false }: { readonly read?: readonly string[]; readonly mayRead?: boolean | undefined } = {},
 ): Promise<(ReadReply | { readonly failure: string }) & { readonly tokens: number }> {
   const failures = failed.flatMap(({ kind, given, why }) => {
     const lines = [quoted(JSON.stringify(given), 3_000), ...why.split('\n').map((line) => quoted(line))];
     return section(`one of the ${kind}, and why it failed`, lines, 6_000);
   });
-  const description = describeWorkloads(seen.workloads, present, llm);
+  const description = [describeWorkloads(seen.workloads, present, llm), ...read].join('\n');
   const request = {
-    system: promptText('draft-commands.md'),
+    system: [promptText('draft-commands.md'), ...(mayRead ? [promptText('draft-reads.md')] : [])].join('\n'),
     user: failed.length > 0 ? [description, '', '## entries that failed', ...failures].join('\n') : description,
-    replySchema,
+    replySchema: mayRead ? replySchemaWithReads : replySchema,
     timeoutMs: Math.max(llm.timeoutMs, timeoutMsMin),
     maxCompletionTokens,
     tokensMax,
@@ -173,6 +185,6 @@ async function ask(
   const tokens = (answer.promptTokens ?? 0) + (answer.completionTokens ?? 0);
   if (!answer.ok)
     return { tokens, failure: t`the model did not answer: ${answer.code}: ${sanitizeText(answer.message)}` };
-  const reply = readReply(extractJsonFromLlmReply(answer.reply), seen, present);
+  const reply = readReply(extractJsonFromLlmReply(answer.reply), seen, present, mayRead);
   return reply ? { ...reply, tokens } : { tokens, failure: t`the model's reply does not fit the schema` };
 }

@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import type { ListedCommand } from '../../../config/commands/acceptance.ts';
-import { type CommandKind, type CommandOf, commandKinds, commandsSchema } from '../../../config/commands/schema.ts';
+import {
+  type CommandKind,
+  type CommandOf,
+  commandKinds,
+  commandsSchema,
+  isForDrafting,
+} from '../../../config/commands/schema.ts';
 import { customEffects, customWordKinds } from '../../../model/actions/custom-action.ts';
 import { t } from '../../../model/messages/language.ts';
 import { sanitizeText } from '../../../views/query/sanitize.ts';
@@ -39,16 +45,21 @@ const repair = reading.extend({
 
 const work = z.enum(['requests', 'jobs']);
 const readings = z.array(reading);
-const { $schema: _, ...jsonSchema } = z.toJSONSchema(
-  z.object({
-    probes: z.array(reading.extend({ work })),
-    inspections: readings,
-    gauges: readings,
-    repairs: z.array(repair),
-    unprobed: z.array(z.string()),
-  }),
-);
-export const replySchema = jsonSchema;
+const replyShape = z.object({
+  probes: z.array(reading.extend({ work })),
+  inspections: readings,
+  gauges: readings,
+  repairs: z.array(repair),
+  unprobed: z.array(z.string()),
+});
+
+function jsonSchemaOf(shape: z.ZodObject) {
+  const { $schema: _, ...jsonSchema } = z.toJSONSchema(shape);
+  return jsonSchema;
+}
+
+export const replySchema = jsonSchemaOf(replyShape);
+export const replySchemaWithReads = jsonSchemaOf(replyShape.extend({ reads: readings }));
 
 /** A server without structured output may leave out what is empty. */
 const drafted = repair
@@ -59,7 +70,7 @@ type Drafted = z.output<typeof drafted>;
 
 const list = z.array(z.unknown()).optional();
 const lists = z
-  .object({ probes: list, inspections: list, gauges: list, repairs: list, unprobed: list })
+  .object({ probes: list, inspections: list, gauges: list, repairs: list, unprobed: list, reads: list })
   .refine((given) => Object.keys(given).length > 0);
 
 export interface RefusedEntry {
@@ -77,12 +88,19 @@ export interface ReadReply {
 }
 
 const entriesMax = 25;
+const readsMax = 8;
 
 /**
  * Checks each entry by itself, so that one mistake does not cost the others. Null if the reply has none of the lists.
  * @param present the entries whose names are taken, and whose inspections a repair may name
+ * @param mayRead whether the model was invited to ask for reads, which become inspections that run once
  */
-export function readReply(reply: unknown, seen: ReadApplication, present: readonly ListedCommand[]): ReadReply | null {
+export function readReply(
+  reply: unknown,
+  seen: ReadApplication,
+  present: readonly ListedCommand[],
+  mayRead = false,
+): ReadReply | null {
   const { data } = lists.safeParse(reply);
   if (data === undefined) return null;
   const knownWords = knownWordsOf(seen);
@@ -96,6 +114,12 @@ export function readReply(reply: unknown, seen: ReadApplication, present: readon
       if (why !== null) refused.push({ kind, name, given, why: sanitizeText(why) });
       else if (typeof read !== 'string') kept.push(read);
     }
+  // A read that is refused is not worth a correction.
+  for (const given of mayRead ? (data.reads?.slice(0, readsMax) ?? []) : []) {
+    const read = readEntry('inspections', given, seen, [...present, ...kept]);
+    if (typeof read !== 'string' && whyRefused(read, knownWords) === null)
+      kept.push({ ...read, entry: { ...read.entry, once: true } });
+  }
   const unprobed = (data.unprobed ?? []).flatMap((text) =>
     typeof text === 'string' && text.trim() !== '' ? sanitizeText(text.trim()).slice(0, 400) : [],
   );
@@ -125,7 +149,9 @@ function readEntry(
   if (others.some(({ entry }) => entry.name === parsed.data.name)) return t`its name is taken`;
   if (parsed.data.exec.some((word) => /\{\{\w+\}\}/.test(word) && (kind !== 'repairs' || !parameterIn(word))))
     return t`only a repair has parameters, and each is a whole argument`;
-  const inspections = others.flatMap((other) => (other.kind === 'inspections' ? other.entry.name : []));
+  const inspections = others.flatMap((other) =>
+    other.kind === 'inspections' && !isForDrafting(other.entry) ? other.entry.name : [],
+  );
   const file = commandsSchema.safeParse({
     // Stand-ins, so that the names that a repair refers to are checked.
     inspections: inspections.map((name) => ({ name, workload: name, purpose: name, exec: [name] })),

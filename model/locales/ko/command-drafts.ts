@@ -5,6 +5,8 @@ export const commandDraftTexts: Readonly<Record<string, string>> = {
     '명령 초안: 프로브 {0}개, 점검 {1}개, 게이지 {2}개, 복구 {3}개. 수락하기 전에는 아무것도 실행되지 않습니다.',
   '{0}: To be offered probes and repairs, run homeostat review --draft.':
     '{0}: 프로브와 복구 제안을 받으려면 homeostat review --draft를 실행하세요.',
+  "only while commands are drafted; the model's provider is sent its output":
+    '명령 초안을 작성할 때만 실행되며, 출력은 모델 제공자에게 전송됨',
   'Reading {0}.': '{0} 읽는 중입니다.',
   'Asking the model for the commands of {0}. This may take a few minutes.':
     '모델에 {0}의 명령을 요청하는 중입니다. 몇 분 걸릴 수 있습니다.',
