@@ -21,6 +21,7 @@ import type { Translate } from '../model/messages/language.ts';
 import type { LogLine, TrustLevel } from '../model/observation.ts';
 import type { PackageReport } from '../model/patching/patch.ts';
 import type { Problem } from '../model/problem.ts';
+import type { AgentPaths } from '../model/refusals/host-control.ts';
 import type { EngineTiming } from '../model/simulation/cluster-snapshot.ts';
 import type { SelectionProblem } from '../model/telemetry/cluster-selector.ts';
 import type { MetricSli } from '../model/telemetry/metric-sli.ts';
@@ -280,6 +281,8 @@ export interface IntegrationContext {
   readonly isUnboundAddress?: ((name: string, url: URL) => boolean) | undefined;
   /** Whether the emergency stop is engaged. The integration then sends no request to the owner's application. */
   readonly isStopped?: (() => boolean) | undefined;
+  /** No written repair may reach these. */
+  readonly agentPaths?: AgentPaths | undefined;
   readonly kept: IntegrationStateStore;
   /** An encrypted store for its change history, which may be large. Other replicas do not adopt it. */
   readonly changeStore?: IntegrationStateStore;

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type {
   AgentGroup,
   Integration,
@@ -26,6 +26,7 @@ import type { ObjectSource } from '../investigate/tools/fetch-objects.ts';
 import { isConditionTypeACause } from '../model/conditions/condition.ts';
 import { phrase } from '../model/messages/language.ts';
 import type { Problem } from '../model/problem.ts';
+import type { AgentPaths } from '../model/refusals/host-control.ts';
 import type { Slo } from '../model/telemetry/slo.ts';
 import { type EventSlo, isEventSlo } from '../model/telemetry/slo.ts';
 import { type CustomActuatorOptions, customActuator } from './custom-actions/actuator.ts';
@@ -123,6 +124,11 @@ export function integrationEnvironmentOf(
   };
 }
 
+export const agentPathsOf = ({ stateDir, file, policy, commands }: Config): AgentPaths => ({
+  stateDir: resolve(stateDir),
+  files: [file, policy, commands ?? []].flat().map((path) => resolve(path)),
+});
+
 export const slosQueriedBy = (name: string, { slos }: Config): EventSlo[] =>
   slos.filter(isEventSlo).filter(({ events }) => name === (events.integration ?? name));
 
@@ -153,6 +159,7 @@ export async function openIntegrations(
           kept: configured.integration.keepsSecrets ? sealed(kept) : kept,
           changeStore: sealed(stateIn('changes')),
           slos: slosQueriedBy(name, config),
+          agentPaths: agentPathsOf(config),
         });
       return config.store && !configured.integration.hasLocalState
         ? { ...configured, ...(await openReopenable(open, kept, report)) }

@@ -12,6 +12,8 @@ export const writtenStepsMax = 4;
 export const readingCommandsMax = 5;
 export const writtenCommandCharsMax = 600;
 export const settingDiffLinesMax = 20;
+/** After this time a command is ended, with its children. */
+export const writtenCommandTimeoutMs = 60_000;
 
 /** One line for `sh -c`. */
 export interface CommandRequest {
@@ -25,6 +27,8 @@ export interface CommandRequest {
   readonly script: string;
   /** The model says that it changes nothing, and is sent its output. */
   readonly isReading: boolean;
+  /** An earlier step starts the target, so the command is not prepared for a copy although the target is down now. */
+  readonly followsStart?: boolean;
 }
 
 export type SettingEdit =

@@ -21,10 +21,13 @@ const empty =
 /** After an empty value at the end of a URL, an access log goes on with the protocol. */
 const protocol = /^HTTP\/\d/;
 const variable = /^(?:\$[A-Z_]+|\$\d{1,3}|\$[{(][\w.]+[})]?|\{\{.*|%[sv]|\{\d\}?)$/;
+/** A shell's variable as a command passes it: in double quotes, after a user's name, or after the scheme of a header. */
+const passedVariable =
+  /^(?:(?:[Bb]earer|Basic|[Tt]oken) |(?:[a-z][a-z_-]{0,19}|\$\{?[A-Z_]+\}?)?:)?("?)\$(?:[A-Z_]+|[A-Z\d]+(?:_[A-Z\d]+)+|\{[A-Z_][A-Z\d_]*\})\1$/;
 
 /** Whether the value only stands in for a secret. That it is unset or unexpanded is often the fault. */
 export const isPlaceholder = (value: string): boolean =>
-  empty.test(value) || variable.test(value) || protocol.test(value);
+  empty.test(value) || variable.test(value) || passedVariable.test(value) || protocol.test(value);
 
 /** Words that begin an error message or continue a sentence. */
 export const proseWord = new RegExp(

@@ -1,5 +1,4 @@
 import { stringify } from 'yaml';
-import { whyNotFaithful } from '../../../config/commands/faithful.ts';
 import type { Config } from '../../../config/config.ts';
 import { appendInYaml, setInYaml, yamlValueOf } from '../../../config/edit-yaml.ts';
 import { pathNameOf } from '../../../config/reviewed-texts.ts';
@@ -7,6 +6,7 @@ import { type Probe, probesIn, type SliEntry, sliNameOf, slisSchema } from '../.
 import { hasStopFile } from '../../../config/state-files.ts';
 import { tryProbe } from '../../../daemon/probes/try-probe.ts';
 import { t } from '../../../model/messages/language.ts';
+import { whyNotFaithful } from '../../../model/refusals/shown-text.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { CliError } from '../../io.ts';
 import { readUserFile } from '../../user-file.ts';

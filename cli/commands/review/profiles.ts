@@ -1,10 +1,10 @@
 import { existsSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { whyNotFaithful } from '../../../config/commands/faithful.ts';
 import type { Config } from '../../../config/config.ts';
 import { deleteInYaml, setInYaml } from '../../../config/edit-yaml.ts';
 import { parseProfile, profileFilesIn } from '../../../config/profile-files.ts';
 import { t } from '../../../model/messages/language.ts';
+import { whyNotFaithful } from '../../../model/refusals/shown-text.ts';
 import { CliError, exitCodes } from '../../io.ts';
 import { localPersonId } from '../../local-person.ts';
 import { readUserFile } from '../../user-file.ts';

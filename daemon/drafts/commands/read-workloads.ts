@@ -9,6 +9,7 @@ import { takeLook } from '../../../investigate/looks/take-look.ts';
 import { aliasesOf } from '../../../model/cluster/entity-alias.ts';
 import type { ContainerSetup } from '../../../model/investigation/container-setup.ts';
 import { t } from '../../../model/messages/language.ts';
+import { controlOf } from '../../../model/refusals/host-control.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { callBudget } from '../../../net/call-budget.ts';
 import { sanitizeText } from '../../../views/query/sanitize.ts';
@@ -16,11 +17,10 @@ import { discoverStack } from '../../discovery/discover-stack.ts';
 import { type StackService, serviceNameIn } from '../../discovery/stack.ts';
 import { learnOwnSecrets } from '../../keep-known-secrets.ts';
 import { lookTargetsOf } from '../../looks/look-targets.ts';
-import { configuredIntegrations, integrationEnvironmentOf } from '../../open-integrations.ts';
+import { agentPathsOf, configuredIntegrations, integrationEnvironmentOf } from '../../open-integrations.ts';
 import { createIntegrationIdPrefixer } from '../../prefix-ids.ts';
 import { readCluster } from '../../read-cluster.ts';
 import { systemTime } from '../../system-clock.ts';
-import { controlOf } from './refusals.ts';
 import { operatedServices } from './suggested-commands.ts';
 
 /** One running instance of a workload, as drafting sees it. Only `setup.settings` and `looks` are redacted. */
@@ -115,10 +115,7 @@ async function readWorkload(config: Config, kinds: readonly Integration[], monit
   const setup = await inspector.setup(subject, signal);
   const control = running.profile.programs.includes('homeostat')
     ? t`it runs the agent`
-    : controlOf(setup, {
-        stateDir: config.stateDir,
-        files: [config.file, config.policy, config.commands ?? []].flat(),
-      });
+    : controlOf(setup, agentPathsOf(config));
   if (control !== undefined) return t`its container can control the host or the agent (${control})`;
   const fromMs = systemTime.clock.nowMs() - logSpanMs;
   const logs = config.llm ? await inspector.logs?.(subject, fromMs, signal).catch(() => undefined) : undefined;

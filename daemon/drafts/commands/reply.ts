@@ -9,9 +9,10 @@ import {
 } from '../../../config/commands/schema.ts';
 import { customEffects, customWordKinds } from '../../../model/actions/custom-action.ts';
 import { t } from '../../../model/messages/language.ts';
+import { whyNotShown } from '../../../model/refusals/shown-text.ts';
+import { knownWordsIn, unknownHostIn } from '../../../model/refusals/unknown-host.ts';
 import { sanitizeText } from '../../../views/query/sanitize.ts';
 import type { ReadApplication, ReadWorkload } from './read-workloads.ts';
-import { unknownHostIn, whyNotShown } from './refusals.ts';
 
 /*
  * The model's reply has a form of its own. Structured output needs every key to be present and allows few unions, so an
@@ -129,7 +130,7 @@ export function readReply(
 /** Logs are left out, because outsiders can write to them. */
 function knownWordsOf({ workloads, serviceNames }: ReadApplication): Set<string> {
   const texts = workloads.flatMap(({ setup }) => [...setup.settings, ...setup.files.map(({ text }) => text)]);
-  return new Set([...serviceNames, ...texts].flatMap((text) => text.toLowerCase().match(/\w[\w.-]*\w|\w/g) ?? []));
+  return knownWordsIn([...serviceNames, ...texts]);
 }
 
 const issueText = ({ issues: [issue] }: z.ZodError, skipped = 0) =>
