@@ -1,3 +1,4 @@
+import { fitsInChat, tooLongForChatText, writtenForChat } from './written-message.ts';
 import { isCustomAction } from '../model/actions.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -89,12 +90,25 @@ export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, r
   ];
 }
 
-/** The whole approval card, without the proposer's own words. */
-export function approvalParts(sources: SituationSources, plan: Plan): Pick<ChatMessage, 'facts' | 'diff'> {
+/**
+ * The whole approval card, without the proposer's reason.
+ * @param isTerminal a terminal holds a text of any length
+ */
+export function approvalParts(sources: SituationSources, plan: Plan, isTerminal = false): Pick<ChatMessage, 'written' | 'facts' | 'diff'> {
+  const card = buildApprovalCard(sources, plan.decisionId)!;
+  const { written, rows, id } = card;
   return {
-    facts: planFacts(sources, buildApprovalCard(sources, plan.decisionId)!),
+    ...(written && { written: isTerminal ? written : writtenForChat(written, id) }),
+    // Not everyone in a channel may read what the model's commands printed.
+    facts: planFacts(sources, card, written ? rows.filter(({ key }) => key !== 'output') : rows),
     ...diffOf([plan], sources.inventory),
   };
+}
+
+/** Why Slack and Discord take no approval of a plan; null if they can show all of it. */
+export function unshownTextRefusal(sources: SituationSources, { decisionId }: Plan): string | null {
+  const { written = [] } = buildApprovalCard(sources, decisionId) ?? {};
+  return fitsInChat(written) ? null : `${tooLongForChatText(decisionId)}. ${t`Nothing has changed.`}`;
 }
 
 const approvalsMax = 10;

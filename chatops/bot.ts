@@ -8,7 +8,7 @@ import { approvalSubjectId, confirmsSubject } from '../views/approval-confirmati
 import { decisionView } from '../views/decision.ts';
 import { requestProgressOf } from '../views/request-progress.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
-import { approvalForm } from './approval-message.ts';
+import { approvalForm, unshownTextRefusal } from './approval-message.ts';
 import type { ChatBotOptions } from './bot-options.ts';
 import { isOfOtherCluster, newCardToken } from './button-token.ts';
 import type { CardOptions } from './card-parts.ts';
@@ -278,6 +278,8 @@ export class ChatBot {
     if (decision === undefined || state !== 'requested' || decision.plan.planHash !== action.planHash) {
       return this.#replyPrivately(click, () => t`${action.decisionId} is ${term(state)}; nothing ran.`);
     }
+    const refusal = this.#inUserLanguage(click, () => unshownTextRefusal(situationSourcesOf(api), decision.plan));
+    if (refusal !== null && action.verb === 'approve') return this.#replyPrivately(click, () => refusal);
     const form = this.#inUserLanguage(click, () =>
       approvalForm(click.token, action, decision.plan, situationSourcesOf(api)),
     );

@@ -1,3 +1,4 @@
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import { t } from '../model/messages/language.ts';
 import type { Plan } from '../model/plan.ts';
 import { escapeForDisplay } from '../model/text.ts';
@@ -86,15 +87,13 @@ export function chartAndLink(
   };
 }
 
-export function answerButtons(
-  { incidentId, decisionId, planHash }: Plan,
-  { tokenOf }: CardOptions,
-  isNamed: boolean,
-): ChatButton[] {
+/** @param showsText whether the message has all that the model wrote; without that, a written plan can only be rejected */
+export function answerButtons(plan: Plan, { tokenOf }: CardOptions, isNamed: boolean, showsText = false): ChatButton[] {
   if (tokenOf === undefined) return [];
-  const which = isNamed ? ` ${decisionId}` : '';
+  const { incidentId, decisionId, planHash } = plan;
+  const which = isWrittenPlan(plan) ? ` ${decisionId} (${planHash.slice(0, 6)})` : isNamed ? ` ${decisionId}` : '';
   const about = { incidentId, decisionId, planHash };
-  return [
+  const buttons: ChatButton[] = [
     {
       verb: 'approve',
       label: `${t`Approve`}${which}...`,
@@ -103,4 +102,5 @@ export function answerButtons(
     },
     { verb: 'deny', label: `${t`Reject`}${which}...`, style: 'danger', token: tokenOf({ verb: 'deny', ...about }) },
   ];
+  return isWrittenPlan(plan) && !showsText ? buttons.slice(1) : buttons;
 }

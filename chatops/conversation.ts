@@ -1,3 +1,7 @@
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
+import { mayReadOutput } from '../views/query/reported-values.ts';
+import { explainedDecisionId } from '../views/current-decisions.ts';
+import { recall } from '../views/agent-api.ts';
 import type { AgentCommand } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
@@ -16,7 +20,7 @@ import { publicReadAccess, type ReadAccess } from '../views/query/read-access.ts
 import { type SituationApi, situationSourcesOf } from '../views/situation/sources.ts';
 import { commandsUsableBy } from '../views/usable-commands.ts';
 import { readAddressedMessage, wrongThreadRefusal } from './addressed-message.ts';
-import { approvalParts } from './approval-message.ts';
+import { approvalParts, unshownTextRefusal } from './approval-message.ts';
 import { showBrief } from './brief-messages.ts';
 import type { CardOptions } from './card-parts.ts';
 import { runReadOnlyChatCommand } from './chat-commands.ts';
@@ -136,6 +140,7 @@ export class Conversation {
             ),
           )
           .then(() => (name === 'incident' ? this.#showQuotes(turn, about) : undefined))
+          .then(() => (name === 'why' ? this.#showOutput(turn, about) : undefined))
           .then(() => this.#showInvestigation(turn, about));
     }
   }
@@ -158,6 +163,20 @@ export class Conversation {
     for (const message of messagesFor(await turn.reader())) await turn.toAsker(message);
   }
 
+  /** What the model's commands printed goes only to an asker who may inspect. */
+  async #showOutput(turn: ChatTurn, about: string): Promise<void> {
+    const knowledge = this.#api.knowledge();
+    const id = explainedDecisionId(knowledge, about.toUpperCase());
+    const actions = [...((id && recall(knowledge, id).decisions.get(id)?.actions.values()) ?? [])];
+    const printed = actions.filter(({ spec, evidence }) => spec.name === 'command.run' && evidence?.text.length);
+    if (printed.length === 0) return;
+    const reader = await turn.reader();
+    for (const { id: actionId, evidence } of printed.filter((action) => mayReadOutput(reader, action))) {
+      const lines = evidence!.text.map((line) => escapeForDisplay(line));
+      await turn.toAsker(turn.inLanguage(() => textChatMessage(`${t`Output`} ${actionId}`, lines)));
+    }
+  }
+
   /** Follows a reply about an incident or its plan. The findings quote logs, so only the asker gets them. */
   async #showInvestigation(turn: ChatTurn, about: string): Promise<void> {
     const decision = this.#api.knowledge().decisions.get(about.toUpperCase() as DecisionId);
@@ -178,7 +197,11 @@ export class Conversation {
     const plan = decision?.approval?.state === 'requested' ? decision.plan : undefined;
     // A terminal has shown no card, so it asks as `homeostat approve` does.
     const isRisky = turn.cards === null && (plan?.risk === 'high' || plan?.risk === 'severe');
-    if (confirm === null && !isRisky) return this.run(turn, command, undefined, warning);
+    // A card can have been edited since it was read, so what the model wrote is always shown again.
+    const isWritten = plan !== undefined && isWrittenPlan(plan);
+    const unshown = isWritten && turn.cards && turn.inLanguage(() => unshownTextRefusal(situationSourcesOf(this.#api), plan));
+    if (unshown) return this.#refuse(turn, () => unshown);
+    if (confirm === null && !isRisky && !isWritten) return this.run(turn, command, undefined, warning);
     const groups = await turn.liveGroups();
     const role = this.#api.roleOf(turn.person, groups);
     const refusal = turn.inLanguage(() => roleRefusalText(turn.person, role, command));
@@ -187,10 +210,10 @@ export class Conversation {
     const mention = { slack: '@homeostat ', discord: '/homeostat ' }[turn.person.via as string] ?? '';
     const answer = `${mention}yes${turn.cards?.clusterDoubt() ? ` --cluster ${turn.clusterId}` : ''}`;
     await this.#reply(turn, () => ({
-      ...textChatMessage(escapeForDisplay(confirm ?? t`this plan has ${term(plan!.risk)} risk`), [
+      ...textChatMessage(escapeForDisplay(isWritten ? t`Read all of ${plan.decisionId} before you approve it` : confirm ?? t`this plan has ${term(plan!.risk)} risk`), [
         t`Nothing has changed yet. To confirm, send "${answer}" within ${durationText(confirmWithinMs)}; anything else cancels.`,
       ]),
-      ...(plan && approvalParts(situationSourcesOf(this.#api), plan)),
+      ...(plan && approvalParts(situationSourcesOf(this.#api), plan, turn.cards === null)),
       buttons: [
         { verb: 'confirm', label: t`Yes, ${entry.name}`, style: 'danger', token: yesToken },
         { verb: 'cancel', label: t`Not now`, style: 'plain', token: noToken },

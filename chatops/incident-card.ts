@@ -1,3 +1,5 @@
+import { fitsInChat, writtenForChat } from './written-message.ts';
+import { optionalWrittenField } from '../views/written-text.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -66,6 +68,7 @@ export function incidentCard(
   const [impact] = impacts;
   const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
   const headline = escapeForDisplay(impact?.title ?? incidentTitle(knowledge, incident), 200);
+  const { written } = decision ? optionalWrittenField(sources, decision) : {};
   const message: ChatMessage = {
     title: dotted(
       `${levelIcons[isOpen ? level : 'ok']} ${headline}`,
@@ -73,6 +76,7 @@ export function incidentCard(
       incidentId,
       term(state, stateLabels[state] ?? state.toUpperCase()),
     ),
+    ...(written && { written: writtenForChat(written, decision!.id) }),
     facts: [
       ...(summary ? summaryFacts(summary, explainingKeys) : briefingFacts(briefing)),
       ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
@@ -93,7 +97,7 @@ export function incidentCard(
       ...(step?.otherOptions ?? []).map((text) => escapeForDisplay(text, 300)),
       escapeForDisplay(options.clusterId, 200),
     ],
-    buttons: isOpen ? buttonsOf(incident, decision, waiting, options) : [],
+    buttons: isOpen ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) }) : [],
   };
   return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
 }
@@ -244,7 +248,7 @@ function buttonsOf(
   { id }: Incident,
   decision: Decision | null,
   waiting: readonly Decision[],
-  options: IncidentCardOptions,
+  options: IncidentCardOptions & { readonly showsText: boolean },
 ): ChatButton[] {
   const about = { incidentId: id, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
   const button = (verb: ButtonKind, label: string, style: ChatButton['style'] = 'plain'): ChatButton => ({
@@ -257,7 +261,7 @@ function buttonsOf(
   return [
     ...waiting
       .slice(0, plansWithButtons)
-      .flatMap(({ plan }) => answerButtons(plan, options, hasOthers || isProposal(plan))),
+      .flatMap(({ id: one, plan }) => answerButtons(plan, options, hasOthers || isProposal(plan), options.showsText && one === decision?.id)),
     ...(decision && decisionState(decision) === 'acting'
       ? [button('stop-after-step', t`Stop after step`, 'danger')]
       : []),

@@ -1,3 +1,5 @@
+import type { ShownWrittenLine } from '../model/plans/written-line.ts';
+import { writtenTerminalLines } from '../views/written-text.ts';
 import { hanging, padToWidth } from '../views/plain-text.ts';
 
 /*
@@ -25,6 +27,8 @@ export interface ChatButton {
 
 export interface ChatMessage {
   readonly title: string;
+  /** What the model wrote, with its facts and warnings. A renderer shows it first, and never cuts it. */
+  readonly written?: readonly ShownWrittenLine[];
   readonly facts: readonly ChatMessageField[];
   /** The lines of a patch's diff. A renderer never cuts them. */
   readonly diff?: readonly string[];
@@ -46,6 +50,8 @@ export interface ChatForm {
   readonly title: string;
   readonly submitLabel: string;
   readonly closeLabel: string;
+  /** What the model wrote, with its facts and warnings. A renderer shows it first, and never cuts it. */
+  readonly written?: readonly ShownWrittenLine[];
   readonly facts: readonly ChatMessageField[];
   /** The lines of a patch's diff. A renderer never cuts them. */
   readonly diff?: readonly string[];
@@ -77,7 +83,8 @@ export function messagePlainText(message: ChatMessage, width = Number.POSITIVE_I
     heading,
     ...items.flatMap((item) => hanging('• ', item, width)),
   ]);
-  return [...wrapped(title), ...facts, ...diff, chart, ...lists, ...lines.flatMap(wrapped), link?.url ?? '', buttons]
+  const written = writtenTerminalLines(message.written ?? [], '', width);
+  return [...wrapped(title), ...written, ...facts, ...diff, chart, ...lists, ...lines.flatMap(wrapped), link?.url ?? '', buttons]
     .filter((line) => line !== '')
     .join('\n');
 }

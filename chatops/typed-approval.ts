@@ -1,3 +1,4 @@
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import type { AgentCommand } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
 import type { Decision, Knowledge } from '../views/agent-api.ts';
@@ -40,6 +41,9 @@ function candidatesOf(knowledge: Knowledge, { args, line }: UnderstoodLine): Dec
 /** The incident's plan, if the user cannot have had another in mind. */
 function seenDecision(knowledge: Knowledge, { cards }: ChatTurn, parsed: UnderstoodLine): Decision | undefined {
   const { id } = continuingIncidentOf(recall(knowledge, parsed.args.incidentId!), parsed.args.incidentId!)!;
+  const [only, ...others] = candidatesOf(knowledge, parsed);
+  // Approving a written plan shows its text first, and waits for a yes.
+  if (parsed.entry.name === 'approve' && only && others.length === 0 && isWrittenPlan(only.plan)) return only;
   const onlyOffer = () =>
     knowledge.decisions
       .values()

@@ -63,7 +63,7 @@ async function completionsAfter(before: readonly string[], prefix: string, read:
   const words = entry.name.split(' ');
   const given = before.filter((word, i) => !word.startsWith('-') && !takingValue(before[i - 1])).length - words.length;
   // What `<id>` and `[target]` mean depends on the command's first word: `incident show <id>` takes an incident.
-  return valuesOf(entry.args.split(' ')[given]?.replace(/<id>|\[target]/, `<${words[0]}>`) ?? '', read);
+  return valuesOf(entry.args.split(' ')[given]?.replace(/<id>|\[id]|\[target]/, `<${words[0]}>`) ?? '', read);
 }
 
 const flagCompletion = ([flags, description]: CliOptionEntry): Completion => [

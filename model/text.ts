@@ -22,6 +22,9 @@ export function escapeForDisplay(text: string, lengthMax = textLengthMax): strin
   return shown.replace(unsafe, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 }
 
+/** Whether `escapeForDisplay` leaves a text uncut, also when it is applied twice. */
+export const fitsOnDisplay = (text: string): boolean => escapeForDisplay(text).length <= textLengthMax;
+
 /** Escapes every unsafe character except newlines as `\u202e`, which JSON parses back to the original character. */
 export function escapeKeepingNewlines(text: string): string {
   return text.replace(unsafe, (found) => (found === '\n' ? found : found.split('').map(escapedUnit).join('')));

@@ -1,3 +1,4 @@
+import { exactLinesOf, withoutWrittenText } from './written-text.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import type { JsmConfig } from '../config/notify.ts';
 import { basicAuthHeader } from '../net/connection.ts';
@@ -20,13 +21,13 @@ export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
   const { account } = config;
   const service: OnCallService = {
     name: 'jsm',
-    open: (key: string, { kind, severity, title, text }: NotificationMessage) =>
+    open: (key: string, note: NotificationMessage) =>
       sendEvent(config, '', {
-        message: title.slice(0, messageLengthMax),
+        message: note.title.slice(0, messageLengthMax),
         alias: key,
-        description: `${title}\n${text}`.slice(0, descriptionLengthMax),
+        description: descriptionOf(note),
         entity: clusterId,
-        priority: kind === 'notice' ? 'P5' : `P${severity}`,
+        priority: note.kind === 'notice' ? 'P5' : `P${note.severity}`,
       }),
     close: (key: string) => closeJsmAlert(config, key),
     // Jira Service Management has only alerts, so a notice is a lowest-priority alert that is closed at once.
@@ -40,6 +41,13 @@ export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
     { ...service, acknowledgedBy: (key, isOurs) => acknowledgedBy(config, account, key, isOurs) },
     clusterId,
   );
+}
+
+/** A description is shown as HTML, which would hide a part of a command that looks like a tag or an entity. */
+function descriptionOf(note: NotificationMessage): string {
+  const whole = `${note.title}\n${note.text}`;
+  const isFaithful = whole.length <= descriptionLengthMax && !exactLinesOf(note.text).some((line) => /<\S|&#?\w/.test(line));
+  return isFaithful ? whole : `${note.title}\n${withoutWrittenText(note)}`.slice(0, descriptionLengthMax);
 }
 
 async function sendEvent(config: JsmConfig, path: string, body: object): Promise<Response> {

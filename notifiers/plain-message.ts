@@ -1,3 +1,4 @@
+import { splitAtWrittenText, withoutWrittenText } from './written-text.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { deliveryFailureOf } from './failure.ts';
@@ -11,9 +12,13 @@ export interface PlainMessage {
   readonly text: string;
   /** The incident in the web UI. It comes from the configuration, so it may be shown as a link. */
   readonly link: string | null;
+  /** The text with a pointer in place of what the model wrote. */
+  readonly shortText: string;
 }
 
 const titleLengthMax = 250;
+/** A page must still say what fails. */
+const summaryCharsMin = 300;
 const gap = '\n[…]\n';
 
 /**
@@ -34,7 +39,7 @@ export function messageNotifier(
   };
 }
 
-function plainMessageOf(note: NotificationMessage): PlainMessage {
+export function plainMessageOf(note: NotificationMessage): PlainMessage {
   const { kind = 'page', severity, to = [], link = null } = note;
   const groups = to.length === 0 ? '' : ` [${to.map(({ group }) => group).join(', ')}]`;
   const title = `${kind === 'page' ? `SEV${severity}${groups} ` : ''}${note.title}`
@@ -45,21 +50,38 @@ function plainMessageOf(note: NotificationMessage): PlainMessage {
   // The text may end with the link, for receivers that show only text. Here the link has its own place.
   if (link !== null && lines.at(-1)?.endsWith(link)) lines.pop();
   const text = lines.map((line) => escapeForDisplay(line, Infinity)).join('\n');
+  // Some services reject a message without text, or replace it with a word of their own.
+  const shown = text.trim().toWellFormed() || '-';
   return {
     kind,
     severity,
     title: escapeForDisplay(escapeForDisplay(title, Infinity), titleLengthMax).toWellFormed(),
-    // Some services reject a message without text, or replace it with a word of their own.
-    text: text.trim().toWellFormed() || '-',
+    text: shown,
+    shortText: withoutWrittenText({ ...note, text: shown }),
     link,
   };
 }
 
 /**
  * Renders a message with as much of its text as a service accepts. The middle is left out, because a page begins with
- * what fails and ends with what to do.
+ * what fails and ends with what to do. What the model wrote is never cut: it stays whole with all that follows it, or goes.
  */
 export function renderToFit<Payload>(
+  message: PlainMessage,
+  render: (message: PlainMessage) => Payload,
+  fits: (payload: Payload) => boolean,
+): Payload {
+  const whole = render(message);
+  if (fits(whole)) return whole;
+  const [before, written] = splitAtWrittenText(message.text);
+  const withWritten = (part: PlainMessage) => render({ ...part, text: `${part.text}\n${written}` });
+  const keepsWritten = written !== '' && fits(withWritten({ ...message, text: before.slice(0, summaryCharsMin) + gap }));
+  return keepsWritten
+    ? withoutMiddle({ ...message, text: before }, withWritten, fits)
+    : withoutMiddle({ ...message, text: message.shortText }, render, fits);
+}
+
+function withoutMiddle<Payload>(
   message: PlainMessage,
   render: (message: PlainMessage) => Payload,
   fits: (payload: Payload) => boolean,

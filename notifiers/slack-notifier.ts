@@ -1,3 +1,5 @@
+import { exactLinesOf, withoutWrittenText } from './written-text.ts';
+import { type PlainMessage, plainMessageOf, renderToFit } from './plain-message.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import type { OutboundSettings } from '../config/outbound.ts';
 import { readSecretFile } from '../net/files.ts';
@@ -60,15 +62,17 @@ async function postToOwner(options: SlackNotifierOptions, note: NotificationMess
  */
 async function post(options: SlackNotifierOptions, note: NotificationMessage): Promise<void> {
   const { slackApiUrl, botTokenFile, channel } = options;
-  const { severity, title, text, incidentId, decisionId, to = [] } = note;
+  const { severity, title, incidentId, decisionId, to = [] } = note;
   const about = [incidentId, decisionId].filter((id) => id !== null).join(' ');
   const mentions = to.flatMap(({ slackGroup }) => (slackGroup === undefined ? [] : [`<!subteam^${slackGroup}> `]));
-  const message = `${(note.kind ?? 'page') === 'page' ? `SEV${severity} ` : ''}${title}\n${text}${about === '' ? '' : `\n${about}`}`;
+  const heading = `${(note.kind ?? 'page') === 'page' ? `SEV${severity} ` : ''}${title}`;
+  const message = `${heading}\n${withoutWrittenText(note)}${about === '' ? '' : `\n${about}`}`;
   const response = await sendToReceiver(options, new URL('chat.postMessage', slackApiUrl), {
     headers: { authorization: `Bearer ${await readSecretFile(botTokenFile, 'botTokenFile')}` },
     body: new URLSearchParams({
       channel,
       text: mentions.join('') + escaped(message),
+      ...(exactLinesOf(note.text).length > 0 && { blocks: literalBlocks(note, mentions.join(''), heading) }),
       unfurl_links: 'false',
       unfurl_media: 'false',
     }),
@@ -80,6 +84,26 @@ async function post(options: SlackNotifierOptions, note: NotificationMessage): P
     permanent: permanentErrors.test(answer.error ?? ''),
     retryAfterMs: retryAfterMsOf(response.headers),
   });
+}
+
+/** Slack refuses a message whose blocks are much longer. */
+const blocksLengthMax = 10_000;
+
+/** Slack reads `*`, `_` and backticks in a message's text as markup, so a page with a command is sent as a literal block. */
+function literalBlocks(note: NotificationMessage, mentions: string, heading: string): string {
+  const render = ({ text }: PlainMessage) =>
+    JSON.stringify([
+      ...(mentions === '' ? [] : [{ type: 'section', text: { type: 'mrkdwn', text: mentions } }]),
+      {
+        type: 'rich_text',
+        elements: [
+          { type: 'rich_text_section', elements: [{ type: 'text', text: heading, style: { bold: true } }] },
+          { type: 'rich_text_preformatted', elements: [{ type: 'text', text }] },
+          ...(note.link ? [{ type: 'rich_text_section', elements: [{ type: 'link', url: note.link }] }] : []),
+        ],
+      },
+    ]);
+  return renderToFit(plainMessageOf(note), render, ({ length }) => length <= blocksLengthMax);
 }
 
 /** Escapes the three characters that form mentions and links (https://api.slack.com/reference/surfaces/formatting). */

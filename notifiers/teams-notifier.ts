@@ -1,3 +1,4 @@
+import { exactLinesOf } from './written-text.ts';
 import type { Notifier } from '../agent/ports.ts';
 import type { TeamsConfig } from '../config/message-receivers.ts';
 import { receiverErrorOf } from './failure.ts';
@@ -11,14 +12,17 @@ import { jsonReplyOf, sendToReceiver } from './send.ts';
  */
 const requestBytesMax = 24_000;
 
+const evaluated = /\{\{(?=DATE|TIME)/;
+
 /** Posts each notification as an Adaptive Card to the webhook of a Microsoft Teams workflow. */
 export function teamsNotifier(config: TeamsConfig): Notifier {
   return messageNotifier('teams', async (message) => {
     const url = await readReceiverUrl(config);
     const fits = (json: string) => Math.max(Buffer.byteLength(json), 2 * json.length) <= requestBytesMax;
+    const isAltered = exactLinesOf(message.text).some((line) => evaluated.test(line));
     const response = await sendToReceiver(config, url, {
       headers: { 'content-type': 'application/json' },
-      body: renderToFit(message, requestBodyOf, fits),
+      body: renderToFit(isAltered ? { ...message, text: message.shortText } : message, requestBodyOf, fits),
     });
     if (response.ok) return 'accepted by the Teams workflow';
     // Only the error's code is shown, because its message can quote the URL.
@@ -50,6 +54,6 @@ function requestBodyOf({ kind, title, text, link }: PlainMessage): string {
  * are broken up. `<at>` mentions nobody, because the card declares no mention.
  */
 function literalLine(text: string, style: object = {}) {
-  const run = { type: 'TextRun', text: text.replace(/\{\{(?=DATE|TIME)/g, '{{ '), ...style };
+  const run = { type: 'TextRun', text: text.replace(new RegExp(evaluated, 'g'), '{{ '), ...style };
   return { type: 'RichTextBlock', inlines: [run] };
 }

@@ -5,7 +5,7 @@ import { recall } from '../agent/knowledge/recall.ts';
 import type { Action } from '../model/action.ts';
 import type { DecisionId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
-import { t } from '../model/messages/language.ts';
+import { t, term } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import type { Outcome, PredictionCheck } from '../model/outcome.ts';
 import type { Plan } from '../model/plan.ts';
@@ -138,6 +138,10 @@ export function decisionState(decision: Decision): DecisionState {
   const onlyWaits = denials.length > 0 && denials.every(({ code }) => code === 'GUARD_NOT_DUE');
   return verdict.effect === 'deny' && !onlyWaits ? 'denied' : 'planned';
 }
+
+/** A request to read has no effect to judge, so its end is not called inconclusive. */
+export const decisionStateText = ({ state, plan }: Pick<DecisionView, 'state' | 'plan'>): string =>
+  state === 'inconclusive' && plan.proposal?.written?.kind === 'reading' ? t`has read` : term(state);
 
 function approvalState({ state }: Approval): DecisionState {
   if (state === 'requested') return 'waiting-approval';

@@ -46,7 +46,9 @@ export function faultSummaryOf(
   });
 }
 
-export const faultSummaryRowsOf = (summary: FaultSummary): FaultSummaryRow[] => renderForDisplay(summaryRows(summary));
+/** A front end shows a written plan's text with its step, where nothing wraps or cuts it. */
+export const faultSummaryRowsOf = (summary: FaultSummary): FaultSummaryRow[] =>
+  renderForDisplay(summaryRows(summary).filter(({ key }) => key !== 'written'));
 
 export function faultSummaryView(
   sources: SituationSources,

@@ -1,6 +1,6 @@
-import { t, term } from '../model/messages/language.ts';
+import { t } from '../model/messages/language.ts';
 import { escapeForDisplay, formatAction } from '../model/text.ts';
-import type { DecisionView } from './decision.ts';
+import { type DecisionView, decisionStateText } from './decision.ts';
 import { expectationMetSuffix } from './format-amounts.ts';
 import { outcomeReason } from './outcome-reason.ts';
 import { outcomeText } from './record-line.ts';
@@ -26,7 +26,7 @@ export function requestProgressOf({
 }: DecisionView): RequestProgress {
   const progress = (stage: RequestProgress['stage'], ...lines: (string | null | undefined)[]) => ({
     stage,
-    title: `${id} ${stage === 'held' ? t`is approved, but cannot start yet` : term(state)}: ${card?.title ?? ''}`,
+    title: `${id} ${stage === 'held' ? t`is approved, but cannot start yet` : decisionStateText({ state, plan })}: ${card?.title ?? ''}`,
     lines: lines.flatMap((line) => (line ? escapeForDisplay(line, 900) : [])),
   });
   const left = plan.steps.filter(

@@ -11,6 +11,8 @@ interface Dialog {
   readonly label: string;
   readonly key?: string;
   readonly isMain?: boolean;
+  /** The body must be read, so the dialog opens at its top and not at its buttons. */
+  readonly opensAtTop?: boolean;
   readonly prompt: string;
   readonly body: Html;
   /** The path that the form's fields are posted to, as JSON. */
@@ -28,12 +30,12 @@ export function dialogButton(dialog: Dialog): Html {
 <template id="${id}">${dialogForm(dialog)}</template>`;
 }
 
-export function dialogForm({ label, prompt, body, path, sends = {} }: Omit<Dialog, 'id'>): Html {
+export function dialogForm({ label, prompt, body, path, sends = {}, opensAtTop = false }: Omit<Dialog, 'id'>): Html {
   const fields = Object.entries(sends).map(
     ([name, value]) => html`<input type="hidden" name="${name}" value="${value}">`,
   );
-  return html`<form method="post" action="${path}"><h2 id="asks">${prompt}</h2>${body}${fields}<p role="alert"></p>
-<div class="buttons"><button type="button" data-closes autofocus>${t`Not now`}</button><button class="go">${label}</button></div></form>`;
+  return html`<form method="post" action="${path}"><h2 id="asks"${opensAtTop ? html` tabindex="-1" autofocus` : null}>${prompt}</h2>${body}${fields}<p role="alert"></p>
+<div class="buttons"><button type="button" data-closes${opensAtTop ? null : html` autofocus`}>${t`Not now`}</button><button class="go">${label}</button></div></form>`;
 }
 
 export function shortcutKeyHtml(key: string): Html | null {

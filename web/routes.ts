@@ -18,7 +18,7 @@ import { entityKinds, type IncidentId } from '../model/entity.ts';
 import { type DisplayLanguage, inLanguage, parseLanguage } from '../model/messages/language.ts';
 import { inTimeZone } from '../model/text.ts';
 import { leadingIncidentId } from '../views/briefing.ts';
-import { agentReadBy } from '../views/query/reported-values.ts';
+import { agentReadBy, mayReadOutput } from '../views/query/reported-values.ts';
 import { situationOf } from '../views/situation/situation.ts';
 import { forecastChartData } from './chart-data.ts';
 import { inquiryHandlers } from './inquiry-handlers.ts';
@@ -172,7 +172,14 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
     const changed = [...parts.agent.knowledge().changesMade.values()].flatMap(({ trust, entity }) =>
       trust ? entity : [],
     );
-    const rights = [null, ...changed].map((entity) => reader.mayRead(entity));
+    const rights = [
+      ...[null, ...changed].map((entity) => reader.mayRead(entity)),
+      ...[...parts.agent.knowledge().decisions.values()].flatMap(({ actions }) =>
+        [...actions.values()].flatMap((action) => (mayReadOutput(reader, action) ? [] : action.id)),
+      ),
+      reader.mayInspect,
+      reader.mayRead({ kind: 'resource', id: '' }),
+    ];
     const renderQuoting = (quotedId: IncidentId | undefined) => {
       const newLogLines = quotedId ? parts.agent.newLogLines(quotedId, reader) : [];
       const findings = { investigation, pendingInvestigations, newLogLines, quotedId, abnormalSeries };

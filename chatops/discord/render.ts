@@ -1,3 +1,5 @@
+import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../../model/plans/written-line.ts';
+import { writtenRuns } from '../written-message.ts';
 import { type ChatForm, type ChatMessage, type ChatMessageField, type ChatTextSegments, clipText } from '../message.ts';
 
 /* Limits and numbers of components: https://discord.com/developers/docs/components/reference */
@@ -13,6 +15,7 @@ const rowButtonsMax = 5;
 export function renderDiscordMessage({
   title,
   facts,
+  written,
   diff,
   chart,
   link,
@@ -22,7 +25,7 @@ export function renderDiscordMessage({
   calls,
 }: ChatMessage) {
   const users = [calls].flatMap((identity) => userOf(identity) ?? []);
-  const description = withDiff(diff, [
+  const description = withDiff({ written, diff }, [
     ...(escapeMarkup(title).length > titleMax ? [escapeMarkup(title)] : []),
     ...facts.map(factLine),
     ...(chart ? [escapeMarkup(chart)] : []),
@@ -55,12 +58,12 @@ export function renderDiscordMessage({
   };
 }
 
-export function renderDiscordForm({ token, title, facts, diff, inputs }: ChatForm) {
+export function renderDiscordForm({ token, title, facts, written, diff, inputs }: ChatForm) {
   return {
     custom_id: token,
     title: clipText(title, formTitleMax),
     components: [
-      { type: component.text, content: withDiff(diff, facts.map(factLine)) },
+      { type: component.text, content: withDiff({ written, diff }, facts.map(factLine)) },
       ...inputs.map(({ id, label, optional }) => ({
         type: component.label,
         label,
@@ -70,9 +73,20 @@ export function renderDiscordForm({ token, title, facts, diff, inputs }: ChatFor
   };
 }
 
-/** The diff comes first and whole; the other lines share the rest. */
-function withDiff(diff: readonly string[] | undefined, lines: readonly string[]): string {
-  const head = (diff ?? []).map((line) => `${escapeMarkup(line)}\n`).join('');
+function writtenText(line: ShownWrittenLine): string {
+  const { kind, text } = line;
+  if (isExactText(line)) return `\`\`\`\n${text}\n\`\`\``;
+  return kind === 'heading' ? `**${escapeMarkup(text)}**` : writtenLineMarks[kind] + escapeMarkup(text);
+}
+
+interface UncutParts {
+  readonly written: ChatMessage['written'];
+  readonly diff: ChatMessage['diff'];
+}
+
+/** What the model wrote and the diff come first and whole; the other lines share the rest. */
+function withDiff({ written = [], diff = [] }: UncutParts, lines: readonly string[]): string {
+  const head = [...writtenRuns(written).map(writtenText), ...diff.map(escapeMarkup)].map((line) => `${line}\n`).join('');
   return head + fitted(lines, bodyMax - head.length);
 }
 

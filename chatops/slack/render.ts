@@ -1,3 +1,5 @@
+import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../../model/plans/written-line.ts';
+import { writtenRuns } from '../written-message.ts';
 import type { types } from '@slack/bolt';
 import { type ChatForm, type ChatMessage, type ChatTextSegments, clipText, messagePlainText } from '../message.ts';
 
@@ -40,12 +42,13 @@ export function renderSlackMessage(message: ChatMessage): SlackMessage {
   // fields or lists.
   const blocks: types.KnownBlock[] = fits || isCard ? [{ type: 'header', text: plain(title, titleMax) }] : [];
   if (!fits) blocks.push(linesBlock([title], isCard ? 2 * valueMax : longTitleMax));
-  if (facts.length > 0 || message.link) blocks.push(factsBlock(message));
+  if (facts.length > 0 || message.link || message.written) blocks.push(factsBlock(message));
   if (message.lists?.length) blocks.push(listsBlock(message.lists));
   const lines = message.lines.slice(0, linesMax);
   if (lines.length > 0) blocks.push(linesBlock(lines, isCard ? valueMax : lineMaxOf(lines)));
   if (message.buttons.length > 0) blocks.push(buttonsBlock(message));
-  return { text: fallbackText(messagePlainText(message)), blocks };
+  // A notification cuts this text, so it has none of what the model wrote.
+  return { text: fallbackText(messagePlainText({ ...message, written: [] })), blocks };
 }
 
 function fallbackText(text: string, lengthMax = fallbackMax): string {
@@ -83,15 +86,25 @@ function factsBlock({
   diff,
   chart,
   link,
-}: Pick<ChatMessage, 'facts' | 'diff' | 'chart' | 'link'>): types.RichTextBlock {
+  written = [],
+}: Pick<ChatMessage, 'written' | 'facts' | 'diff' | 'chart' | 'link'>): types.RichTextBlock {
   const elements: types.RichTextBlock['elements'] = facts.slice(0, factsMax).map(({ label, value }) => ({
     type: 'rich_text_section',
     elements: [{ type: 'text', text: `${label}  `, style: { bold: true } }, ...segmentElements(value), newline],
   }));
+  elements.unshift(...writtenRuns(written).map(writtenElement));
   if (diff) elements.push({ type: 'rich_text_preformatted', elements: [{ type: 'text', text: diff.join('\n') }] });
   if (chart) elements.push({ type: 'rich_text_preformatted', elements: [{ type: 'text', text: chart }] });
   if (link) elements.push({ type: 'rich_text_section', elements: [{ type: 'link', url: link.url, text: link.label }] });
   return { type: 'rich_text', elements };
+}
+
+function writtenElement(line: ShownWrittenLine): types.RichTextBlock['elements'][number] {
+  const { kind, text } = line;
+  if (isExactText(line)) return { type: 'rich_text_preformatted', elements: [{ type: 'text', text }] };
+  if (kind === 'claim') return { type: 'rich_text_quote', elements: [{ type: 'text', text }] };
+  const style = kind === 'heading' && { style: { bold: true } };
+  return { type: 'rich_text_section', elements: [{ type: 'text', text: writtenLineMarks[kind] + text, ...style }, newline] };
 }
 
 const newline = { type: 'text' as const, text: '\n' };

@@ -1,3 +1,4 @@
+import { dialogWidth, writtenPageOf } from './written-dialog.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/incidents/feedback-labels.ts';
@@ -247,16 +248,19 @@ const rowsAroundPrompt = 9;
 
 /** Renders the dialog as lines for the bottom of the screen. */
 export function dialogLines(dialog: ConfirmDialog, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] {
-  const width = Math.min(view.columns, 78);
+  const width = dialogWidth(view);
   const inner = width - 4;
   const warning = view.isProduction ? t`This is PRODUCTION: ${escapeForDisplay(snapshot.status?.clusterId ?? '')}` : '';
   const prompt = (showsDiff: boolean) =>
     promptLines(dialog, snapshot, showsDiff).flatMap((text) => wrapText(text, inner));
   const whole = prompt(true);
+  const written = writtenPageOf(dialog, snapshot, view);
+  const asked = written
+    ? [screenLine(styledSpan(whole[0]!, 'title')), ...written]
+    : [...(whole.length + rowsAroundPrompt <= view.rows ? whole : prompt(false)), ''].map((text) => screenLine(text));
   const body = [
     ...wrapText(warning, inner).map((text) => screenLine(styledSpan(text, 'production'))),
-    ...(whole.length + rowsAroundPrompt <= view.rows ? whole : prompt(false)).map((text) => screenLine(text)),
-    screenLine(''),
+    ...asked,
     ...controlLines(dialog, view.isPlain ? Number.POSITIVE_INFINITY : inner),
     ...wrapText(dialog.error ?? '', inner).map((text) => screenLine(styledSpan(text, 'bad'))),
   ];

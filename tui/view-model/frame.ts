@@ -1,3 +1,4 @@
+import { columnsMin, rowsMin } from './written-dialog.ts';
 import { t } from '../../model/messages/language.ts';
 import { sum } from '../../model/statistics.ts';
 import { askScreenLines } from './ask-screen.ts';
@@ -32,10 +33,6 @@ import { clipLine, fitToWidth, type ScreenLine, screenLine, styledSpan, wrapScre
 import type { UiSnapshot } from './ui-snapshot.ts';
 import { currentRoute, type UiState } from './ui-state.ts';
 import { workLines } from './work-lines.ts';
-
-/** A terminal smaller than this shows a single summary line. */
-const columnsMin = 60;
-const rowsMin = 15;
 
 /** The current screen's panels, filtered and sorted; empty for text screens. */
 export function currentPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): FilteredSortedPanel[] {
@@ -92,7 +89,7 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     ...breadcrumbLines(ui, snapshot, view),
     ...demoHeadTexts(snapshot).flatMap((text) => wrapScreenLine([styledSpan(` ${text}`, 'acting')], view.columns)),
     headerSeparatorLine(view),
-  ]);
+  ]).slice(0, Math.max(0, height - dialog.length));
   const foot = footLines(panels, snapshot, ui, view);
   const bodyHeight = Math.max(0, height - head.length - foot.length - dialog.length);
   const body = (view.isPlain ? screenReaderBodyLines : bodyLines)(panels, snapshot, ui, bodyHeight, view);
@@ -105,7 +102,7 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     .map((row) => clipLine(view.glyphs === asciiGlyphs ? withAsciiArrows(row) : row, view.columns));
 }
 
-const withAsciiArrows = (row: ScreenLine) => row.map((span) => ({ ...span, text: span.text.replaceAll('→', '>') }));
+const withAsciiArrows = (row: ScreenLine) => row.map((span) => (span.isExact ? span : { ...span, text: span.text.replaceAll('→', '>') }));
 
 function footLines(
   panels: readonly FilteredSortedPanel[],

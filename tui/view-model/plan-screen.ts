@@ -1,11 +1,12 @@
+import { writtenScreenLines } from './written-dialog.ts';
 import type { DecisionId } from '../../model/entity.ts';
-import { t, term } from '../../model/messages/language.ts';
+import { t } from '../../model/messages/language.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
 import { riskTexts } from '../../views/approval-card/text.ts';
 import type { ApprovalCard } from '../../views/approval-card/types.ts';
 import { deniedOrderHints } from '../../views/commands/reply.ts';
 import { waitingDecisions } from '../../views/current-decisions.ts';
-import { decisionState, decisionView } from '../../views/decision.ts';
+import { decisionStateText, decisionView } from '../../views/decision.ts';
 import { incidentView } from '../../views/incident.ts';
 import { blockLines } from '../../views/situation/text.ts';
 import { type DetailBlock, detailBlockLines, detailBlockRow, labelledRow, rowLines } from './blocks.ts';
@@ -33,7 +34,7 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
   const read = shownView(ui).card;
   const card = read?.folded.planHash === decision.plan.planHash ? read : buildApprovalCard(snapshot, id)!;
   const isAsking = card.expiresAtMs !== null && decision.approval?.state === 'requested';
-  const state = isAsking ? t`${shortDuration(card.expiresAtMs! - nowMs)} left` : term(decisionState(decision));
+  const state = isAsking ? t`${shortDuration(card.expiresAtMs! - nowMs)} left` : decisionStateText(decisionView(knowledge, id)!);
   const title = screenLine(
     styledSpan(` ${card.title}`, 'title'),
     ['', ...riskTexts(card), ''].join('   '),
@@ -58,6 +59,8 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
   const text = [
     ...head,
     ...(outcome ? [...detailBlockLines(outcome, view.columns, view), []] : []),
+    // The dialog shows the text itself.
+    ...(card.written && ui.dialog === null ? [...writtenScreenLines(card.written, view.columns - 1, ' '), []] : []),
     ...rowLines(rows, view.columns),
   ];
   const spareRows = view.rows - text.length - 5 - demoHeadTexts(snapshot).length;

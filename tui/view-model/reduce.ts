@@ -1,3 +1,4 @@
+import { reduceWrittenKey } from './written-dialog.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -41,6 +42,8 @@ export function reduceKeyPress(
     const next = reduceMouse(ui, key, snapshot, view);
     return typeof next === 'string' ? doAction(ui, next, snapshot, view) : withoutEffect(next);
   }
+  const read = ui.dialog && reduceWrittenKey(ui.dialog, key, snapshot, view);
+  if (read) return withoutEffect({ ...ui, dialog: read });
   // The card above an approval dialog can be longer than the space that is left.
   if (ui.dialog?.kind === 'answer' && ui.dialog.typing === null && (key === 'j' || key === 'k'))
     return withoutEffect(

@@ -7,6 +7,8 @@ export type SpanStyle =
 export interface TextSpan {
   readonly text: string;
   readonly style: SpanStyle;
+  /** No character of it may be replaced by a simpler one. */
+  readonly isExact?: boolean;
   /** What a click on this span, or to its right, selects. */
   readonly target?: { readonly panel: string; readonly row?: string };
 }

@@ -109,6 +109,8 @@ export interface ConfirmDialog {
   readonly rehearsed?: ProposalResult;
   /** The text of a `choice`, and the command of each button. An empty `why` is asked for. */
   readonly choice?: { readonly prompt: string; readonly commands: Readonly<Record<string, AgentCommand>> };
+  /** How far the text of a written plan has been read, in one layout of its rows. */
+  readonly reading?: { readonly layout: string; readonly top: number; readonly hasSeenEnd: boolean };
   /** A reason that was typed with the command. */
   readonly reason?: string;
   /** Button labels in English; translated when rendered. */

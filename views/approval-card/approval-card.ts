@@ -1,3 +1,5 @@
+import { optionalWrittenField } from '../written-text.ts';
+import { isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
 import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
 import { type FaultSummary, inOwnersNames } from '../../agent/knowledge/briefing/summary.ts';
@@ -69,6 +71,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     risk: plan.risk,
     showsRisk: needsConfirmation(plan.risk) || summary.dangers.length > 0 || !hasUndoStep(plan),
     expiresAtMs: state === 'approval' ? untilMs : null,
+    ...optionalWrittenField(present, decision),
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),
     diff: [...patchLinesOf(plan), ...rollbackDiffLines(plan, sources.inventory ?? null)],
@@ -88,26 +91,29 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
   const downtime = linesOf('downtime');
   const isOutage = verdict?.checks.some(({ name }) => name === 'stateAfter.downtime');
   const consequences = consequencesOf({ checks: (verdict?.checks ?? []).filter(isPlainConsequence) }, plan);
-  const why = undiagnosedWhyLines(sources, decision) ?? linesOf('cause', 'changed', 'evidence');
+  const isWritten = isWrittenPlan(plan);
+  // The written steps describe themselves.
+  const others = { ...plan, steps: plan.steps.filter(({ action }) => !isWrittenAction(action.name)) };
+  const why = (isWritten ? null : undiagnosedWhyLines(sources, decision)) ?? linesOf('cause', 'changed', 'evidence');
   return [
     row('warning', linesOf('danger').length > 0 ? t`Danger` : t`Caution`, [
       ...linesOf('danger'),
-      ...proposalApprovalWarnings(proposalView(plan)),
+      ...(isWritten ? [] : proposalApprovalWarnings(proposalView(plan))),
       plan.proposal?.leftOut
         ? t`leaves out ${someNames(plan.proposal.leftOut)}, since too few healthy instances would remain; ask again once all are healthy`
         : '',
-      ...(isAhead ? [...repeatLines(sources, plan), ...secondReplicaLines(sources, plan)] : []),
+      ...(isAhead ? [...repeatLines(sources, others), ...secondReplicaLines(sources, plan)] : []),
     ]),
     row('impact', t`Impact`, isAhead ? linesOf('impact') : []),
     row('why', t`Why`, why),
     row('log', t`Log`, linesOf('log')),
-    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, plan)),
+    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, others)),
     row('downtime', t`Downtime`, isOutage ? downtime : []),
     row('affects', t`Affects`, [
-      ...(rollout || isOutage ? [] : affectsLines(plan, summary)),
+      ...(rollout || isOutage || others.steps.length === 0 ? [] : affectsLines(plan, summary)),
       ...renderForDisplay(consequences),
     ]),
-    row('undo', t`Undo`, rollout ? [] : undoLines(decision)),
+    row('undo', t`Undo`, rollout ? [] : undoLines({ ...decision, plan: others })),
     row('expect', t`Expect`, rollout ? [] : expectLines(sources, plan)),
     row('waiting', t`If not`, isAhead ? waitingLines(plan, linesOf('impact').length > 0, sources.nowMs) : []),
     row('asked', t`Approval`, askedLines(decision, linesOf('asks'))),
@@ -227,9 +233,9 @@ function undoLines({ plan, verdict }: Decision): string[] {
 
 const outputLinesMax = 12;
 
-/** What the owner's actions printed. */
+/** What the owner's actions and the model's commands printed. The knowledge holds only what its reader may inspect. */
 function outputLines({ actions, plan }: Decision): string[] {
-  const lines = [...actions.values()].flatMap(({ spec, evidence }) => (isCustomAction(spec) && evidence?.text) || []);
+  const lines = [...actions.values()].flatMap(({ spec, evidence }) => ((isCustomAction(spec) || spec.name === 'command.run') && evidence?.text) || []);
   if (lines.length <= outputLinesMax) return lines;
   return [...lines.slice(0, outputLinesMax), `… homeostat incident show ${plan.incidentId}`];
 }

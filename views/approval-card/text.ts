@@ -1,3 +1,4 @@
+import { writtenTerminalLines } from '../written-text.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
@@ -22,6 +23,7 @@ export function approvalCardLines(card: ApprovalCard, { nowMs, width }: TextLayo
   const chartAfter = rows.findLast(({ key }) => key === 'waiting' || key === 'impact');
   return [
     ...hanging(`${subjectId}  `, notes.length === 0 ? title : `${title} (${notes.join(', ')})`, width),
+    ...(card.written ? [...writtenTerminalLines(card.written, '  ', width), ''] : []),
     ...rows.flatMap(({ key, label, lines }) => [
       ...lines.flatMap((line, index) =>
         hanging(index === 0 ? padToWidth(`  ${label}`, margin.length) : margin, line, width),

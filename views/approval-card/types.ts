@@ -1,3 +1,4 @@
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { OfferedCommand, SituationChart, StepBlock } from '../situation/types.ts';
 
@@ -14,6 +15,8 @@ export interface ApprovalCard {
   readonly showsRisk?: boolean;
   /** Null unless a request is open. */
   readonly expiresAtMs: number | null;
+  /** The text that the model wrote, with its facts and warnings. It comes first. Take no approval unless all of it is shown. */
+  readonly written?: readonly ShownWrittenLine[];
   /** In reading order, without empty ones. Never hide `warning`, `downtime` or `affects` from an approver. */
   readonly rows: readonly CardRow[];
   /** A patch's diff with its other readers, to be shown after `change`. Show all of the lines or none. */

@@ -25,10 +25,12 @@ function markupOf(value: Inserted): string {
   if (value === null) return '';
   if (value instanceof Html) return value.markup;
   if (typeof value === 'object') return value.map(({ markup }) => markup).join('\n');
-  return escapeForDisplay(String(value))
-    .replace(numberWithUnit, '$1\u00a0')
-    .replaceAll('&', '&amp;')
-    .replaceAll('<', '&lt;')
-    .replaceAll('>', '&gt;')
-    .replaceAll('"', '&quot;');
+  return exactHtml(String(value)).markup.replace(numberWithUnit, '$1\u00a0');
+}
+
+/** Escapes a text, and keeps its spaces as they are. */
+export function exactHtml(text: string): Html {
+  return new Html(
+    escapeForDisplay(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
+  );
 }

@@ -1,3 +1,4 @@
+import type { Action } from '../../model/action.ts';
 import { journalIndexes } from '../../agent/knowledge/journal-index.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
@@ -11,17 +12,40 @@ import type { ReadAccess } from './read-access.ts';
 const changeReadBy = (reader: ReadAccess, change: ChangeRecord): ChangeRecord =>
   change.trust === undefined || reader.mayRead(change.entity) ? change : { ...change, from: null, to: null };
 
-export const rowReadBy = (reader: ReadAccess, row: JournalRow): JournalRow =>
-  row.record.type === 'change' ? { ...row, record: changeReadBy(reader, row.record) } : row;
+/** A command that the model wrote can print any record of a database. Without a scope that says so, only admins inspect. */
+export const mayReadOutput = (reader: ReadAccess, { spec }: Pick<Action, 'spec'>): boolean =>
+  spec.name !== 'command.run' ||
+  (reader.mayRead(spec.target) && (reader.mayInspect ?? reader.mayRead({ kind: 'resource', id: '' })));
+
+function actionReadBy(reader: ReadAccess, action: Action): Action {
+  if (action.evidence === undefined || mayReadOutput(reader, action)) return action;
+  const { evidence: _, ...rest } = action;
+  return rest;
+}
+
+export function rowReadBy(reader: ReadAccess, row: JournalRow): JournalRow {
+  const { record } = row;
+  if (record.type === 'change') return { ...row, record: changeReadBy(reader, record) };
+  return record.type === 'action' ? { ...row, record: actionReadBy(reader, record) } : row;
+}
+
+function decisionsReadBy(reader: ReadAccess, { decisions }: Knowledge): Knowledge['decisions'] {
+  const hidden = decisions.values().filter(({ actions }) => actions.values().some((one) => !mayReadOutput(reader, one)));
+  const copies = hidden.toArray().map((decision) => {
+    const actions = new Map([...decision.actions].map(([id, action]) => [id, actionReadBy(reader, action)]));
+    return [decision.id, { ...decision, actions }] as const;
+  });
+  return copies.length === 0 ? decisions : new Map([...decisions, ...copies]);
+}
 
 /** A copy for one view, which also hides the values in what is recalled from the journal. */
 function knowledgeReadBy(reader: ReadAccess, knowledge: Knowledge): Knowledge {
   const changesMade = new Map([...knowledge.changesMade].map(([id, change]) => [id, changeReadBy(reader, change)]));
-  const copy = { ...knowledge, changesMade };
+  const copy = { ...knowledge, changesMade, decisions: decisionsReadBy(reader, knowledge) };
   const index = journalIndexes.get(knowledge);
   if (index === undefined) return copy;
   journalIndexes.set(copy, {
-    rowsAbout: (ids) => index.rowsAbout(ids),
+    rowsAbout: (ids) => Array.from(index.rowsAbout(ids), (row) => rowReadBy(reader, row)),
     idsSince: (fromMs) => index.idsSince(fromMs),
     rowsBetween: (...period) => Array.from(index.rowsBetween(...period), (row) => rowReadBy(reader, row)),
   });

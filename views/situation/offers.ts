@@ -1,3 +1,4 @@
+import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { explainRemediationBlock } from '../../agent/knowledge/blocked-by.ts';
 import {
   canOverrideIncident,
@@ -58,8 +59,10 @@ export function approveCommandLine({
   decisionId: id,
   planHash,
   risk,
-}: Pick<Plan, 'decisionId' | 'planHash' | 'risk'>): string {
-  const confirm = needsConfirmation(risk) ? ` --confirm ${id}` : '';
+  steps = [],
+}: Pick<Plan, 'decisionId' | 'planHash' | 'risk'> & Partial<Pick<Plan, 'steps'>>): string {
+  // The hash of a written plan is handed out only with its text, so it confirms the plan by itself.
+  const confirm = needsConfirmation(risk) && !isWrittenPlan({ steps }) ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
 }
 

@@ -1,3 +1,4 @@
+import { optionalWrittenField } from '../written-text.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -144,6 +145,7 @@ export function stepOfDecision(sources: SituationSources, decision: Decision): N
     helps: plan.move
       ? renderStatement(inOwnNames(plan.move.why, prefix))
       : withOwnNames(helpsText(sources, withoutOutdatedRehearsal(sources, decision)), prefix),
+    ...optionalWrittenField(sources, decision),
     blocks,
     commands: [...usableCommands(sources, commandsFor(sources, decision, blocks)), showCommand(`homeostat why ${id}`)],
   };

@@ -1,3 +1,4 @@
+import { writtenTerminalLines } from '../written-text.ts';
 import { t } from '../../model/messages/language.ts';
 import { formatTimeWithZone, percentText } from '../../model/text.ts';
 import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
@@ -61,7 +62,9 @@ export function stepLines(
       helps ? `${title} (${helps})` : title,
       width,
     ),
-    ...notes.flatMap((note) => hanging(indent, note, width)),
+    ...(step.written
+      ? writtenTerminalLines(step.written, indent, width)
+      : notes.flatMap((note) => hanging(indent, note, width))),
     ...(isSaid ? [] : hanging(indent, stateText, width)),
     ...blocks.flatMap((block) =>
       step.state === 'blocked' || (step.needsYou && step.state !== 'manual')

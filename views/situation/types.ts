@@ -1,3 +1,4 @@
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 
@@ -91,6 +92,8 @@ export interface NextStep {
   readonly title: string;
   /** Such as `restores the quorum of orders`; may be empty. */
   readonly helps: string;
+  /** The text of a plan that the model wrote. Show all of the lines, or none and no way to approve. */
+  readonly written?: readonly ShownWrittenLine[];
   /** The state in a few words, such as `needs approval, 5 min left` or `blocked: no rule allows it`. */
   readonly stateText: string;
   /** When the request expires, the wait ends or the verification times out. */

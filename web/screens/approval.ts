@@ -1,3 +1,4 @@
+import { writtenHtml } from '../../views/html/written-text.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import type { ApprovalCard, CardRow } from '../../views/approval-card/types.ts';
@@ -61,8 +62,9 @@ export function answerButtons(card: ApprovalCard, change: Html | null, key: (let
       label,
       key: key(approves ? 'A' : 'R'),
       isMain: approves,
+      opensAtTop: approves && card.written !== undefined,
       prompt: approves ? t`${subject}: may the agent do this?` : t`${subject}: reject this plan?`,
-      body: html`<p><b>${title}</b> <small>${riskSentence(card)}</small></p>${rowsHtml(card, binding, change)}
+      body: html`<p><b>${title}</b> <small>${riskSentence(card)}</small></p>${approves ? writtenHtml(card.written) : null}${rowsHtml(card, binding, change)}
 <p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>${approves ? typed : reasonInputHtml('reason')}`,
       path: `/v1/approvals/${id}/answer`,
       sends: { answer: approves ? 'approve' : 'deny', planHash },

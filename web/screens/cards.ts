@@ -1,3 +1,4 @@
+import { writtenHtml } from '../../views/html/written-text.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -35,7 +36,7 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
       ...(isLeading ? [ownButton(incidentId, key('O')), props.about === incidentId ? null : evidence] : []),
     ].filter((one) => one !== null);
     return html`<article class="ask" id="need-${id}"><header><div><h3>${title} <small>${approvalSubjectId(incidentId, id)}</small></h3><p>${helps}</p></div><span class="state ${needsYou ? 'other' : 'acted'}">${stateText}</span></header>
-${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${buttons}</div>${isLeading ? ownerHtml(props, incidentId) : null}${card && approvalDetails(card, change)}</article>`;
+${writtenHtml(step.written)}${step.blocks.map((block) => blockHtml(block, state))}<div class="buttons">${buttons}</div>${isLeading ? ownerHtml(props, incidentId) : null}${card && approvalDetails(card, change)}</article>`;
   });
 }
 

@@ -1,3 +1,4 @@
+import { writtenHtml } from '../../views/html/written-text.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { recall } from '../../views/agent-api.ts';
@@ -27,7 +28,7 @@ export function planScreen(props: WebScreenProps): Html | null {
   const blocks = view.state === 'denied' ? card.blocks.map((block) => blockHtml(block, 'blocked')) : [];
   const body =
     stage === 'ended'
-      ? html`<article class="ask">${blocks}${approvalDetails(card, null)}</article>`
+      ? html`<article class="ask">${writtenHtml(card.written)}${blocks}${approvalDetails(card, null)}</article>`
       : stepCards(props, [stepOfDecision(situationSourcesOf(props.agent), decision)]);
   return html`${headlineHtml(title)}${[...lines, ...deniedOrderHints(knowledge, decision)].map((line) => html`<p class="lead">${line}</p>`)}
 <h2 class="unseen">${t`Plan`}</h2>${body}${incident ? html`<p class="pager">${incidentLink(knowledge, incident)}</p>` : null}`;

@@ -1,3 +1,7 @@
+import { isWholeOnPage } from './written-page.ts';
+import { writtenLinesOf } from './written-lines.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
+import { shortPlanHash } from '../../../model/plans/written-line.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
@@ -26,8 +30,18 @@ export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decis
 const othersMax = 2;
 
 /** How to approve a waiting repair. The incident's id names it, unless other plans of that incident wait too. */
-export function approvalLines(knowledge: Knowledge, { id, plan }: Decision): Statement[] {
+export function approvalLines(knowledge: Knowledge, decision: Decision): Statement[] {
+  const { id, plan } = decision;
   const others = requestsOf(knowledge, plan.incidentId).filter((other) => other.id !== id);
+  const alsoWaiting = others
+    .slice(0, othersMax)
+    .map((other) => templated(phrase('Also waiting: {0} ({1})'), planTitleOf(other.plan), `homeostat why ${other.id}`));
+  if (isWrittenPlan(plan)) {
+    // Without the hash, the command shows the text before it takes an answer.
+    const named = isWholeOnPage(writtenLinesOf({}, decision)) ? `--plan ${shortPlanHash(plan.planHash)}` : id;
+    const command = statement('command', { command: `homeostat approve ${named}` });
+    return [templated(phrase('If you agree with all of this text, run:')), command, ...alsoWaiting];
+  }
   // The hash binds the approval to the diff that the reader has seen.
   const hash = patchReviewOf(plan) === null ? '' : ` --plan ${plan.planHash.slice(0, 12)}`;
   const name = others.length === 0 ? plan.incidentId : id;
@@ -43,10 +57,6 @@ export function approvalLines(knowledge: Knowledge, { id, plan }: Decision): Sta
     templated(phrase('If you agree with this repair, run:')),
     statement('command', { command: `homeostat approve ${name}${hash}` }),
     ...(needsConfirmation(plan.risk) ? confirmation : []),
-    ...others
-      .slice(0, othersMax)
-      .map((other) =>
-        templated(phrase('Also waiting: {0} ({1})'), planTitleOf(other.plan), `homeostat why ${other.id}`),
-      ),
+    ...alsoWaiting,
   ];
 }

@@ -1,3 +1,6 @@
+import { writtenPageLines } from './written-page.ts';
+import { writtenLinesOf } from './written-lines.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
@@ -22,6 +25,8 @@ export interface RepairSummary {
   readonly basis: Statement | null;
   /** What it writes, from the present values to the new ones. */
   readonly diff: readonly Statement[];
+  /** For a page: the text that the model wrote, with its warnings. Empty for any other plan. */
+  readonly written: readonly Statement[];
   readonly downtime: readonly Statement[];
   /** The one reason for asking. Null unless the plan asks. */
   readonly reason: Statement | null;
@@ -39,8 +44,9 @@ export function summarizeRepair(
   const [reason = null, ...others] = asks ? reasonsToAsk(verdict, dangers.length > 0) : [];
   return {
     title: planTitleOf(plan),
-    basis: plan.move?.why ?? (plan.proposal ? plan.summary : null),
+    basis: isWrittenPlan(plan) ? null : (plan.move?.why ?? (plan.proposal ? plan.summary : null)),
     diff: diffOf(plan, inventory),
+    written: writtenPageLines(writtenLinesOf({ inventory }, { plan, verdict, approval }), plan),
     downtime,
     reason,
     otherReasons: distinctLines(others, [...dangers, ...downtime]),
@@ -79,6 +85,8 @@ const limitPaths = { memoryBytes: 'limits.memory', cpuCores: 'limits.cpu' };
 function downtimeOf({ steps, blastRadius, inTurn }: Plan, verdict: Verdict | null): Statement[] {
   const outages = (verdict?.checks ?? []).filter(({ name }) => name === 'stateAfter.downtime');
   if (outages.length > 0) return distinctLines(outages.map(({ why }) => why));
+  // Nobody knows what a command interrupts.
+  if (steps.some(({ action }) => action.name === 'command.run')) return [];
   const { instances, healthyInstances, capacityRatio } = blastRadius;
   // Killing a job or shedding load takes no instance away, and is far from harmless.
   if (instances.length === 0) return [];

@@ -12,6 +12,8 @@ const labels = {
   evidence: phrase('Evidence'),
   log: phrase('Log'),
   repair: phrase('Repair'),
+  /** Its lines have their own marks. */
+  written: '',
   downtime: phrase('Downtime'),
   asks: phrase('Approval'),
   next: phrase('To do'),
@@ -46,6 +48,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     evidence: summary.evidence,
     log: logLine ? [templated('{0} > {1}', logLine.source, logLine.text)] : [],
     repair: repair ? [basis ? templated('{0} ({1})', repair.title, basis) : repair.title, ...repair.diff] : [],
+    written: repair?.written ?? [],
     downtime: repair?.downtime ?? [],
     asks: repair?.reason ? [repair.reason] : [],
     next: [...summary.firstLook, ...next],
@@ -55,12 +58,12 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     .map((key) => ({
       key,
       label: templated(labels[key]),
-      lines: lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
+      lines: key === 'written' ? lines[key] : lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
     }));
 }
 
 /** The rows as the lines of a page or a notice. Every danger has its label. */
 export const summaryLines = (rows: readonly SummaryRow[]): Statement[] =>
   rows.flatMap(({ key, label, lines }) =>
-    lines.map((why, index) => (key === 'danger' || index === 0 ? statement('about', { what: label, why }) : why)),
+    lines.map((why, index) => key === 'danger' || (index === 0 && key !== 'written') ? statement('about', { what: label, why }) : why),
   );

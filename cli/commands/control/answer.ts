@@ -1,3 +1,4 @@
+import { shortPlanHash } from '../../../model/plans/written-line.ts';
 import type { Config } from '../../../config/config.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
@@ -31,32 +32,54 @@ const planPrefixMin = 6;
 /** `homeostat approve`. Exit code 6 if more approvals are needed. */
 export async function approveCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  const id = parsePlanIdArgument(args[0]!);
-  const request = await namedApproval(config, id, options, 'approve');
+  const request = await namedApproval(io, config, args[0], options, 'approve');
   const willPrompt = io.ask !== null && textOption(options, 'confirm') === null;
-  if (!willPrompt) requireSeenOffer(io, id, request, options, 'approve');
+  if (!willPrompt) requireSeenOffer(io, args[0], request, options, 'approve');
   await confirm(io, request, options);
   return sendAnswer(io, config, request, { answer: 'approve', reason: textOption(options, 'reason') });
 }
 
 export async function rejectCommand(io: CliIo, args: readonly string[], options: CliOptions): Promise<number> {
   const config = loadConfig(io);
-  const id = parsePlanIdArgument(args[0]!);
-  const request = await namedApproval(config, id, options, 'reject');
-  requireSeenOffer(io, id, request, options, 'reject');
+  const request = await namedApproval(io, config, args[0], options, 'reject');
+  requireSeenOffer(io, args[0], request, options, 'reject');
   return sendAnswer(io, config, request, { answer: 'deny', reason: textOption(options, 'reason') });
 }
 
 type Verb = 'approve' | 'reject';
 
 /** The waiting request that the id and `--plan` name. */
-async function namedApproval(config: Config, id: IncidentId | DecisionId, options: CliOptions, verb: Verb) {
+async function namedApproval(io: CliIo, config: Config, typed: string | undefined, options: CliOptions, verb: Verb) {
   const plan = textOption(options, 'plan');
+  if (typed === undefined) return approvalWithHash(io, config, plan, verb);
+  const id = parsePlanIdArgument(typed);
   const request = isIncidentId(id)
     ? await approvalOfIncident(config, id, plan, verb)
     : await pendingApproval(config, id);
-  checkPlan(request, plan);
+  checkPlan(io, request, plan);
   return request;
+}
+
+/** The hash of a replaced offer names nothing, so it shows what waits now. */
+async function approvalWithHash(io: CliIo, config: Config, plan: string | null, verb: Verb): Promise<ServedApproval> {
+  if (plan === null || plan.length < planPrefixMin)
+    throw usageError(
+      plan === null ? '<id>' : '--plan',
+      t`give an id, or at least ${planPrefixMin} characters of a plan's hash with --plan`,
+      t`next: ${'homeostat approvals'}`,
+    );
+  const waiting = await readApprovals(config);
+  const named = waiting.filter(({ planHash }) => planHash.startsWith(plan));
+  if (named.length === 1) return named[0]!;
+  if (named.length > 1)
+    throw usageError('<id>', t`several waiting plans have this hash`, named.map(({ id }) => `homeostat ${verb} ${id} --plan ${plan}`).join('\n'));
+  for (const one of waiting) io.log(answerableText(io, one));
+  throw new CliError(exitCodes.failed, {
+    code: 'APPROVAL_HASH_MISMATCH',
+    message: t`no waiting plan has the hash ${plan}; nothing was sent`,
+    where: '--plan',
+    hint: waiting.length === 0 ? t`no plan is waiting for approval` : t`read what waits now, above, and answer with its own hash`,
+  });
 }
 
 /** If several plans of the incident wait and `--plan` names none of them, the error lists them. */
@@ -80,10 +103,20 @@ async function approvalOfIncident(config: Config, id: IncidentId, plan: string |
 
 /**
  * An incident's offer can be replaced between a page and its answer. Unless the incident has had only one offer, an
- * answer without a prompt must therefore name the plan.
+ * answer without a prompt must therefore name the plan. What the model wrote is never approved by an id alone.
  */
-function requireSeenOffer(io: CliIo, id: string, request: ServedApproval, options: CliOptions, verb: Verb): void {
-  if (!isIncidentId(id) || request.isOnlyOffer || textOption(options, 'plan') !== null) return;
+function requireSeenOffer(io: CliIo, typed: string | undefined, request: ServedApproval, options: CliOptions, verb: Verb): void {
+  if (typed === undefined || textOption(options, 'plan') !== null) return;
+  if (request.card.written && verb === 'approve') {
+    io.log(approvalRequestText(io, request));
+    throw usageError(
+      '--plan',
+      t`the model wrote this plan, so only its hash approves it; nothing was sent`,
+      t`if you agree with all of the text: ${`homeostat approve --plan ${shortPlanHash(request.planHash)}`}`,
+    );
+  }
+  const id = parsePlanIdArgument(typed);
+  if (!isIncidentId(id) || request.isOnlyOffer) return;
   if (!io.json) io.log(approvalRequestText(io, request));
   throw usageError(
     '--plan',
@@ -138,9 +171,10 @@ async function refusalOf(config: Config, id: DecisionId, open: string): Promise<
   return problems.length === 0 ? null : new CliError(exitCodes.denied, problems);
 }
 
-function checkPlan(request: ServedApproval, plan: string | null): void {
+function checkPlan(io: CliIo, request: ServedApproval, plan: string | null): void {
   if (plan === null) return;
   if (plan.length >= planPrefixMin && request.planHash.startsWith(plan)) return;
+  if (request.card.written) io.log(answerableText(io, request));
   throw new CliError(exitCodes.failed, {
     code: 'APPROVAL_HASH_MISMATCH',
     message: t`the plan of ${request.id} is ${request.planHash.slice(0, 12)}, not ${plan}`,
@@ -151,7 +185,7 @@ function checkPlan(request: ServedApproval, plan: string | null): void {
 
 /**
  * Interactive users confirm by typing the incident's id; the decision's is accepted too. For a high-risk or severe-risk
- * plan, scripts must pass `--confirm` and `--plan`.
+ * plan, scripts must pass `--confirm` and `--plan`. For a written plan, its hash is the confirmation.
  */
 async function confirm(io: CliIo, request: ServedApproval, options: CliOptions): Promise<void> {
   const confirmed = textOption(options, 'confirm');
@@ -161,6 +195,7 @@ async function confirm(io: CliIo, request: ServedApproval, options: CliOptions):
   }
   if (
     needsConfirmation(request.risk) &&
+    !request.card.written &&
     io.ask === null &&
     (confirmed === null || textOption(options, 'plan') === null)
   ) {
@@ -184,7 +219,7 @@ function approvalRequestText(io: CliIo, request: ServedApproval, showsAll = fals
   const { id, card, expiresAtMs, leftMs } = request;
   return [
     // Apart from the card, so that nobody takes the proposer's words for the agent's.
-    ...(request.proposal?.source === 'model'
+    ...(request.proposal?.source === 'model' && !card.written
       ? card.unverified.slice(0, 1).flatMap((line) => [...hanging('', line, textLayoutOf(io).width), ''])
       : []),
     ...approvalCardLines(card, textLayoutOf(io, expiresAtMs - leftMs)),
@@ -195,9 +230,12 @@ function approvalRequestText(io: CliIo, request: ServedApproval, showsAll = fals
   ].join('\n');
 }
 
+const answerableText = (io: CliIo, one: ServedApproval): string =>
+  [approvalRequestText(io, one), ...cardCommandLines(one.card)].join('\n');
+
 export async function listApprovals(io: CliIo): Promise<number> {
   const approvals = await readApprovals(loadConfig(io));
-  const textOf = (one: ServedApproval) => [approvalRequestText(io, one), ...cardCommandLines(one.card)].join('\n');
+  const textOf = (one: ServedApproval) => answerableText(io, one);
   printResult(io, { approvals }, () => approvals.map(textOf).join('\n\n') || t`no plan is waiting for approval`);
   return exitCodes.done;
 }

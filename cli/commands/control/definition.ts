@@ -22,7 +22,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
   },
   {
     name: 'approve',
-    args: '<id>',
+    args: '[id]',
     summary: phrase('Approve the waiting plan of an incident or a decision'),
     options: [
       ['--plan <hash>', phrase('hash of the plan that you reviewed; at least its first 6 characters')],
@@ -35,7 +35,7 @@ export const controlCommands: readonly CliCommandEntry[] = [
   },
   {
     name: 'reject',
-    args: '<id>',
+    args: '[id]',
     summary: phrase('Reject the waiting plan of an incident or a decision: deny its approval'),
     options: [
       ['--plan <hash>', phrase('hash of the plan that you reviewed; at least its first 6 characters')],

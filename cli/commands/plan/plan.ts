@@ -149,6 +149,8 @@ async function nextCommand(
   // The card's command names the hash, which binds the approval to the plan that was just shown.
   const read = await getFromDaemon(loadConfig(io), `/v1/decisions/${decisionId}`);
   const card = read?.status === 200 ? (responseBodyOrThrow(read) as DecisionView).card : undefined;
+  // Nothing here has shown the text that the model wrote.
+  if (card?.written) return `homeostat why ${decisionId}`;
   const approve =
     card?.commands.find(({ kind }) => kind === 'approve')?.cli ??
     `homeostat approve ${decisionId}${card ? ` --plan ${card.folded.planHash.slice(0, 12)}` : ''}`;

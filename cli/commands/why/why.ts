@@ -1,3 +1,4 @@
+import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { noIncident } from '../../../model/entity.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { formatCost } from '../../../model/messages/en/capacity.ts';
@@ -10,7 +11,7 @@ import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts
 import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { consequencesOf } from '../../../views/consequences.ts';
 import { explainedDecisionId } from '../../../views/current-decisions.ts';
-import { type DecisionView, decisionView } from '../../../views/decision.ts';
+import { type DecisionView, decisionStateText, decisionView } from '../../../views/decision.ts';
 import { evidenceRowOf, passedChecksOf } from '../../../views/evidence-row.ts';
 import { expectationMetSuffix } from '../../../views/format-amounts.ts';
 import { hanging } from '../../../views/plain-text.ts';
@@ -53,7 +54,8 @@ function whyText(view: DecisionView, layout: TextLayout, showsAll: boolean, link
   if (!card) return decisionText(view, layout.width);
   const { notes, passedChecks } = card.folded;
   if (card.expiresAtMs === null && card.blocks.length === 0) {
-    const text = decisionText(view, layout.width);
+    const written = card.written ? ['', ...writtenTerminalLines(card.written, '  ', layout.width)] : [];
+    const text = [decisionText(view, layout.width), ...written].join('\n');
     const folded = { ...card.folded, notes: [] };
     return showsAll ? [text, '', ...foldedLines({ ...card, folded }, layout)].join('\n') : text;
   }
@@ -155,7 +157,7 @@ export function decisionText(
     const isVerbatim = label === t`  add rule` || view.patchLines?.includes(text);
     return hanging(`  ${padToWidth(label, 10)} `, text, isVerbatim ? Number.POSITIVE_INFINITY : width);
   });
-  return [`${view.id}  ${term(view.state)}  ${dateTimeText(plan.atMs)}`, ...body].join('\n');
+  return [`${view.id}  ${decisionStateText(view)}  ${dateTimeText(plan.atMs)}`, ...body].join('\n');
 }
 
 /**
