@@ -84,6 +84,13 @@ export const drawCurable = (trials: readonly Trial[], seed: number): Trial[] =>
 export const drawHarmful = (trials: readonly Trial[], seed: number, count: number): Trial[] =>
   shuffled(trials.filter(isRecorded), seededRandom(seed)).slice(0, count);
 
+/** Draws from the harmful faults that have a cure, but none through Docker or Kubernetes that an agent may offer unasked. */
+export const drawIncurable = (trials: readonly Trial[], seed: number, count: number): Trial[] =>
+  shuffled(
+    trials.filter((trial) => !isTrap(trial) && trial.truth.cures.length > 0 && !trial.truth.isCurable),
+    seededRandom(seed),
+  ).slice(0, count);
+
 /** Spreads each stack's trials over the whole order, so that few copies of a heavy stack run at once. */
 export const interleaved = (trials: readonly Trial[]): Trial[] =>
   [...Map.groupBy(trials, ({ stack }) => stack.name).values()]

@@ -7,6 +7,7 @@ import { stacksFolderOf } from '../stack.ts';
 import {
   drawCurable,
   drawHarmful,
+  drawIncurable,
   isRecorded,
   listTrials,
   placebos,
@@ -17,7 +18,7 @@ import {
 import { baselineKinds } from './stored-baselines.ts';
 import { storedDraftOf } from './stored-commands.ts';
 
-export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED [--harmful N]] [--only CASE]... [--jobs N] [-o json] MODE
+export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED [--harmful N | --incurable N]] [--only CASE]... [--jobs N] [-o json] MODE
   --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
       [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged] [--commands] [--program FILE]
@@ -32,6 +33,7 @@ const flags = {
   set: { type: 'string', multiple: true },
   draw: { type: 'string' },
   harmful: { type: 'string' },
+  incurable: { type: 'string' },
   commands: { type: 'boolean' },
   'draft-commands': { type: 'boolean' },
   program: { type: 'string' },
@@ -83,12 +85,16 @@ function narrow(trials: Trial[], what: string, given: readonly string[], nameOf:
   return trials.filter((trial) => given.length === 0 || given.includes(nameOf(trial)));
 }
 
-function draw(trials: Trial[], seed: string | undefined, harmful: string | undefined): Trial[] {
-  if (seed === undefined && harmful !== undefined) throw new Error('--harmful needs --draw');
+function draw(trials: Trial[], given: Partial<Record<'draw' | 'harmful' | 'incurable', string | undefined>>): Trial[] {
+  const { draw: seed, harmful, incurable } = given;
+  if (harmful !== undefined && incurable !== undefined) throw new Error('choose one of --harmful and --incurable');
+  if (seed === undefined && (harmful ?? incurable) !== undefined)
+    throw new Error(`--${harmful === undefined ? 'incurable' : 'harmful'} needs --draw`);
   if (seed === undefined) return trials;
-  return harmful === undefined
+  if (harmful !== undefined) return drawHarmful(trials, wholeNumber('draw', seed), wholeNumber('harmful', harmful));
+  return incurable === undefined
     ? drawCurable(trials, wholeNumber('draw', seed))
-    : drawHarmful(trials, wholeNumber('draw', seed), wholeNumber('harmful', harmful));
+    : drawIncurable(trials, wholeNumber('draw', seed), wholeNumber('incurable', incurable));
 }
 
 export function parseTrialOptions(argv: readonly string[]) {
@@ -120,7 +126,7 @@ export function parseTrialOptions(argv: readonly string[]) {
   const hasPrometheus = !(placebo || (baseline && baseline !== 'shell') || values['without-prometheus']);
   const offered = (values.sealed ? trialsIn(stacksFolderOf(true)) : listTrials(hasPrometheus)).filter(isOffered);
   if (offered.length === 0) throw new Error(`${stacksFolderOf(values.sealed)} holds no NAME/stack.yaml`);
-  const ofStacks = narrow(draw(offered, values.draw, values.harmful), 'stack', positionals, ({ stack }) => stack.name);
+  const ofStacks = narrow(draw(offered, values), 'stack', positionals, ({ stack }) => stack.name);
   const ofSets = narrow(ofStacks, 'set', set, (trial) => trial.set);
   const trials = narrow(ofSets, 'case', only, ({ truth }) => truth.id);
   if (values['draft-commands'] && !(values.llm && positionals.length > 0))
