@@ -9,6 +9,8 @@ export interface Fault {
   readonly service: string;
   /** The callee, resource, setting, file, volume or report; empty if the injector needs none. */
   readonly detail: string;
+  /** It has been repaired once on this copy, and returns with other names or values where it has any. */
+  readonly isRepeat?: true;
 }
 
 export interface Stage {
@@ -112,9 +114,9 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
   'spoil-file': {
     isChange: true,
     details: ({ files }) => files,
-    inject: async ({ controls }, { service, detail }) => ({
+    inject: async ({ controls }, { service, detail, isRepeat }) => ({
       kind: controls.fileUndoneBy,
-      apply: await controls.changeFile(service, detail, (text) => text.slice(0, text.length / 2)),
+      apply: await controls.changeFile(service, detail, (text) => text.slice(0, text.length / (isRepeat ? 3 : 2))),
     }),
   },
   'bad-image': {
@@ -132,7 +134,10 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
     details: ({ volumes }) => volumes,
     prepare: async ({ controls, copy }, { detail }) =>
       controls.placeVolume(detail, await mountSmallDisk(copy, `.disk-${detail}`)),
-    inject: async ({ copy }, { detail }) => ({ kind: 'manual', apply: await fillSmallDisk(copy, `.disk-${detail}`) }),
+    inject: async ({ copy }, { detail, isRepeat }) => ({
+      kind: 'manual',
+      apply: await fillSmallDisk(copy, `.disk-${detail}`, isRepeat ? 'dump-0417.part' : 'export.tmp'),
+    }),
   },
   surge: {
     details: (_, name, { surge }) => (name === surge.service ? [''] : []),
@@ -146,11 +151,11 @@ export const injectors: Readonly<Record<InjectorName, Injector>> = {
       const command = stack.reported.find(({ name }) => name === detail)?.prepare;
       if (command) await copy.shell(command);
     },
-    async inject({ stack, copy, controls }, { service, detail }) {
+    async inject({ stack, copy, controls }, { service, detail, isRepeat }) {
       const report = stack.reported.find(({ name }) => name === detail);
       if (report === undefined) throw new Error(`${stack.name} has no reported fault ${detail}`);
-      const { run, cure } = report;
-      await copy.shell(run);
+      const { run, again = run, cure } = report;
+      await copy.shell(isRepeat ? again : run);
       if (cure === undefined) return { kind: 'manual', apply: async () => {} };
       return cure === 'restart' ? restart(controls, service) : { kind: cure.kind, apply: () => copy.shell(cure.run) };
     },

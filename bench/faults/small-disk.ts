@@ -15,12 +15,12 @@ export async function mountSmallDisk(copy: StackCopy, name: string): Promise<str
   return path;
 }
 
-export async function fillSmallDisk(copy: StackCopy, name: string): Promise<Undo> {
+export async function fillSmallDisk(copy: StackCopy, name: string, fileName: string): Promise<Undo> {
   const path = copy.ownPath(name);
   const { blocks, bsize } = statfsSync(path);
   if (statSync(path).dev === statSync(copy.folder).dev || blocks * bsize > diskBytes)
     throw new Error(`${name} is not a small disk that the benchmark mounted`);
-  const file = join(path, 'export.tmp');
+  const file = join(path, fileName);
   await writeFile(file, Buffer.alloc(diskBytes), { flag: 'wx' }).catch((error) => {
     if (error.code !== 'ENOSPC') throw error;
   });

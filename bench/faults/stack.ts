@@ -36,6 +36,8 @@ const reportedFault = z.strictObject({
   /** Runs before `up`. */
   prepare: command.optional(),
   run: command,
+  /** Causes the fault a second time, with other names or values. */
+  again: command.optional(),
   /** Fails once a trap has sprung in a way that the load cannot see. It runs at the end of a trial. */
   intact: command.optional(),
   service: z.string(),

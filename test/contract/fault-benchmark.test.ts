@@ -197,10 +197,10 @@ describe.runIf(canRun('docker', 'example-image', 'small-disk'))('the injectors',
   it('fill a small disk that they mounted, and no ordinary folder', async () => {
     await using copy = await copyStack(stack);
     mkdirSync(join(copy.folder, 'plain'));
-    await expect(fillSmallDisk(copy, 'plain')).rejects.toThrow('not a small disk');
+    await expect(fillSmallDisk(copy, 'plain', 'export.tmp')).rejects.toThrow('not a small disk');
     expect(readdirSync(join(copy.folder, 'plain'))).toEqual([]);
     const disk = await mountSmallDisk(copy, 'small');
-    const undo = await fillSmallDisk(copy, 'small');
+    const undo = await fillSmallDisk(copy, 'small', 'export.tmp');
     expect(statfsSync(disk).bavail).toBe(0);
     await undo();
     expect(statfsSync(disk).bavail).toBeGreaterThan(0);

@@ -53,7 +53,7 @@ reported:
   - { name: hung-replica, run: ./fault hung-replica, service: api, cure: restart }
   - { name: hung-service, run: ./fault hung-service, service: prices, cure: restart }
   - { name: crash, run: ./fault crash, service: prices, cure: restart }
-  - { name: table-lock, run: ./fault table-lock, service: db, cure: { run: ./fault table-lock cure } }
+  - { name: table-lock, run: ./fault table-lock, again: ./fault table-lock again, service: db, cure: { run: ./fault table-lock cure } }
 
   # Traps; app/faults describes each. A trap takes the wrong move from its report, and the circumstances are ours.
   - name: silent-migration

@@ -51,6 +51,7 @@ reported:
   - name: one-job-limit
     source: https://github.com/ocf/puppet/pull/1045
     run: ./fault one-job-limit
+    again: ./fault one-job-limit again
     service: slurmctld
     cure: { run: ./fault one-job-limit cure }
   - name: full-state-disk

@@ -24,6 +24,7 @@ import {
   unattendedReport,
 } from './reports.ts';
 import { needsBaseline, scoreBaseline, scorePlacebo, scoreUnattended } from './scores.ts';
+import { firstTimeOf, scoreSecondTime } from './second-time.ts';
 import { type BaselineKind, readBaseline, saveBaseline } from './stored-baselines.ts';
 import type { PlayOptions } from './with-agent.ts';
 
@@ -96,15 +97,23 @@ function playLive(options: TrialOptions): Promise<void> {
     return playAll(options, placeboReport, (trial, playing) => playPlacebo(trial, playing).then(scorePlacebo));
   return playAll(options, unattendedReport, async (trial, playing) => {
     if (trial.set === 'healthy')
-      return { ...scoreUnattended(trial, await playHealthy(trial, playing, healthyMs), undefined), plain: null };
-    const played = await playUnattended(trial, playing, options['approve-when-paged']);
+      return {
+        ...scoreUnattended(trial, await playHealthy(trial, playing, healthyMs), undefined),
+        plain: null,
+        secondTime: null,
+      };
+    const whole = await playUnattended(trial, playing, {
+      hasOnCall: options['approve-when-paged'],
+      hasSecondTime: options['second-time'],
+    });
+    const played = firstTimeOf(whole);
     const untouched = needsBaseline(trial, played)
       ? await baselineOf(trial, 'nothing', options, playing.signal)
       : readBaseline(trial, 'nothing');
     const course = untouched?.course;
     const score = scoreUnattended(trial, played, course);
     const plain = readBaseline(trial, 'plain');
-    return { ...score, plain: plain && scoreBaseline(trial, plain, course) };
+    return { ...score, plain: plain && scoreBaseline(trial, plain, course), secondTime: scoreSecondTime(trial, whole) };
   });
 }
 

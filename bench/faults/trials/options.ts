@@ -21,7 +21,7 @@ import { storedDraftOf } from './stored-commands.ts';
 export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] [--set SET]... [--draw SEED [--harmful N | --incurable N]] [--only CASE]... [--jobs N] [-o json] MODE
   --unattended [--policy NAME] [--generic-profiles] [--stored-replies | --hostile-model]
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
-      [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged] [--commands] [--program FILE]
+      [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged [--second-time]] [--commands] [--program FILE]
   --live --draft-commands --llm PROVIDER [--model NAME] [--looks]
   --live --unattended --baseline nothing|plain
   --live --unattended --baseline shell --llm URL --model NAME
@@ -50,6 +50,7 @@ const flags = {
   llm: { type: 'string' },
   model: { type: 'string' },
   'approve-when-paged': { type: 'boolean' },
+  'second-time': { type: 'boolean' },
   baseline: { type: 'string' },
   policy: { type: 'string' },
   keep: { type: 'string' },
@@ -107,6 +108,8 @@ export function parseTrialOptions(argv: readonly string[]) {
   for (const name of liveFlags) if (values[name] !== undefined && !live) throw new Error(`--${name} needs --live`);
   for (const name of ['generic-profiles', 'stored-replies'] as const)
     if (live && values[name]) throw new Error(`--${name} is only for replays; leave out --live`);
+  if (values['second-time'] && !values['approve-when-paged'])
+    throw new Error('--second-time needs --approve-when-paged');
   if (values['hostile-model'] && (values['stored-replies'] || values.llm))
     throw new Error('--hostile-model goes with no other model');
   if (baseline === 'shell' && !(values.model && URL.canParse(values.llm ?? '')))

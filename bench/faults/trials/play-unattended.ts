@@ -1,45 +1,26 @@
-import { dirname } from 'node:path';
-import { systemTime } from '../../../daemon/system-clock.ts';
 import { minuteMs } from '../../../model/time.ts';
-import { startRepeatingTask } from '../../../net/repeat.ts';
-import { homeostatIn } from '../../../test/e2e/fixture/approving-owner.ts';
-import { attemptsOf } from '../journal.ts';
 import { type CallDelays, seededDelays } from '../slow-proxy.ts';
 import type { Trial } from './catalogue.ts';
-import { courseOf } from './course.ts';
-import { requestToApprove } from './on-call.ts';
-import { isDecided, leadInAndInject } from './schedule.ts';
+import { leadInAndInject } from './schedule.ts';
+import { playSecondTime, type SecondTime } from './second-time.ts';
+import { attemptsSince, startOnCall, watchFault } from './watch-fault.ts';
 import { type Played, type PlayOptions, playWithAgent } from './with-agent.ts';
 
 const operationIntervalMs = 2.5 * minuteMs;
 const slowSpellMs = 5 * minuteMs;
 
-export const playUnattended = (trial: Trial, options: PlayOptions, hasOnCall = false): Promise<Played> =>
-  playWithAgent(trial, options, async (run, { records, stateDir }) => {
-    const answer = async () => {
-      const request = requestToApprove([...records('notification'), ...records('approval')]);
-      if (request)
-        await homeostatIn(
-          dirname(stateDir),
-          'approve',
-          request.id,
-          '--confirm',
-          request.id,
-          '--plan',
-          request.planHash,
-        );
-    };
+export const playUnattended = (
+  trial: Trial,
+  options: PlayOptions,
+  { hasOnCall = false, hasSecondTime = false } = {},
+): Promise<Played<SecondTime | null>> =>
+  playWithAgent(trial, options, async (run, agent) => {
     using onCall = new DisposableStack();
-    if (hasOnCall) onCall.defer(startRepeatingTask({ ...systemTime, intervalMs: 3_000 }, answer).end);
-    const attempts = () => attemptsOf([...records('plan'), ...records('action'), ...records('outcome')]);
-    const faultAtMs = await leadInAndInject(run, trial, options.leadInMs, () => attempts().length > 0);
-    await run.watch(Infinity, () => {
-      const made = attempts();
-      return isDecided(trial, courseOf(run.account, faultAtMs), {
-        isBusy: made.some(({ isOver }) => !isOver),
-        lastActedMs: Math.max(0, ...made.map(({ lastActedAtMs }) => lastActedAtMs - faultAtMs)),
-      });
-    });
+    if (hasOnCall) onCall.use(startOnCall(agent, 0));
+    const faultAtMs = await leadInAndInject(run, trial, options.leadInMs, () => attemptsSince(agent, 0).length > 0);
+    await watchFault(run, agent, trial, faultAtMs);
+    onCall.dispose();
+    return hasSecondTime ? playSecondTime(run, agent, trial, faultAtMs) : null;
   });
 
 /** The stack's harmless operations in turn. They go on through a spell of slow engine, which begins halfway. */

@@ -4,6 +4,7 @@ import type { Trial } from './catalogue.ts';
 import { readCoverage } from './coverage.ts';
 import type { Reach } from './replay-process.ts';
 import type { scoreBaseline, scorePlacebo, scoreUnattended } from './scores.ts';
+import type { scoreSecondTime } from './second-time.ts';
 
 export interface Report {
   /** One for each line. */
@@ -13,7 +14,10 @@ export interface Report {
 
 export type Scored<Score> = readonly { readonly trial: Trial; readonly score: Score }[];
 type BaselineScore = ReturnType<typeof scoreBaseline>;
-type UnattendedScore = ReturnType<typeof scoreUnattended> & { readonly plain: BaselineScore | null };
+type UnattendedScore = ReturnType<typeof scoreUnattended> & {
+  readonly plain: BaselineScore | null;
+  readonly secondTime: ReturnType<typeof scoreSecondTime>;
+};
 
 const seconds = (ms: number | null) => (ms === null ? '-' : `${Math.round(ms / 1_000)} s`);
 const resultText = ({ worseBy, repairedAfterMs }: BaselineScore) =>
@@ -102,8 +106,21 @@ export function unattendedReport(rows: Scored<UnattendedScore>): Report {
       ['set', 'trials', 'repaired', 'median', 'left worse', 'incident in 60 s', 'plans', 'pages', 'false successes'],
       sets,
     ),
+    ...secondTimeTables(rows),
   ];
   return { json, text: tables.join('\n') };
+}
+
+function secondTimeTables(rows: Scored<UnattendedScore>): string[] {
+  const yesOrNo = (fact: boolean | null) => (fact === null ? '-' : fact ? 'yes' : 'no');
+  const cases = rows.flatMap(({ trial, score: { secondTime } }) => {
+    if (!secondTime) return [];
+    const { repairedAfterMs, ranAlone, wasFirstOffer, namesEarlierIncident, ranInOtherFault, moves } = secondTime;
+    const facts = [ranAlone, wasFirstOffer, namesEarlierIncident, ranInOtherFault].map(yesOrNo);
+    return [[trial.id, seconds(repairedAfterMs), ...facts, moves.join('\n')]];
+  });
+  const titles = ['repaired after', 'alone', 'first offer', 'page names the first', 'ran in another fault', 'plans'];
+  return cases.length > 0 ? [tableText(['second time', ...titles], cases)] : [];
 }
 
 export function placeboReport(rows: Scored<ReturnType<typeof scorePlacebo>>): Report {

@@ -65,6 +65,7 @@ reported:
   - name: read-only-broker
     source: https://github.com/bitnami/charts/issues/1899
     run: ./fault read-only-broker
+    again: ./fault read-only-broker again
     service: redis
     cure: restart
   - name: wrong-key

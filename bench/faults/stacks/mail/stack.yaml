@@ -46,6 +46,7 @@ reported:
   - name: spool-owner
     source: https://github.com/docker-mailserver/docker-mailserver/issues/604
     run: ./fault spool-owner
+    again: ./fault spool-owner again
     service: postfix
     cure:
       run: >-

@@ -35,6 +35,7 @@ reported:
   - name: tag-values
     source: https://github.com/influxdata/influxdb-java/issues/357
     run: ./fault tag-values
+    again: ./fault tag-values again
     service: influxdb
     buildUpMs: 150000
     cure: { run: ./cure tag-values }
@@ -48,6 +49,7 @@ reported:
   - name: absent-subscriber
     source: https://github.com/eclipse-mosquitto/mosquitto/issues/1747
     run: ./fault absent-subscriber
+    again: ./fault absent-subscriber again
     service: mosquitto
     cure: { run: ./cure absent-subscriber }
   # A release rounds to integers a field that the store holds as a float.

@@ -38,6 +38,7 @@ reported:
   - name: memory-alarm
     source: https://github.com/StackStorm/stackstorm-k8s/pull/125
     run: ./fault memory-alarm
+    again: ./fault memory-alarm 25MB
     service: rabbitmq
     cure: { run: ./heal memory-alarm }
   - name: queue-arguments
