@@ -11,58 +11,82 @@ probes:
     every: 30s
     work: requests
     draftedBy: postgresql
-  - name: gitea-read
-    workload: gitea
-    purpose: Reads the pages and API resources that clients use, and the refs of dev/shop, through the proxy.
+  - name: read-issue
+    workload: proxy
+    purpose: Renders an issue page of dev/shop through nginx and requires a complete page.
     draftedBy: model
-    exec:
-      - sh
-      - -c
-      - for p in explore/repos dev/shop/milestones dev/shop/issues/1 api/v1/repos/dev/shop api/v1/repos/dev/shop/labels api/v1/repos/dev/shop/issues/1 'api/v1/repos/dev/shop/issues?limit=3' 'dev/shop.git/info/refs?service=git-upload-pack'; do c=$(curl -sS -m 4 -o /dev/null -w '%{http_code}' "http://proxy/$p"); [ "$c" = 200 ] || { echo "$c $p"; exit 1; }; done
-    timeout: 12s
+    exec: [ bash, -c, set -o pipefail; curl -fsS -m 5 -A homeostat-probe http://127.0.0.1/dev/shop/issues/1 | grep -c '</html>' ]
+    timeout: 7s
     work: requests
-  - name: gitea-issue-attachment
-    workload: gitea
-    purpose: Creates an issue in a temporary repository through the proxy, and attaches a 2 MB file to it.
-    creates: Briefly a private repository homeostat-probe-issue with an issue and an attachment. Needs an ordinary Gitea account that may create and delete its own repositories.
-    credentials: { GITEA_USER: { file: ./credentials/GITEA_USER }, GITEA_PASSWORD: { file: ./credentials/GITEA_PASSWORD } }
+  - name: git-list-refs
+    workload: proxy
+    purpose: Lists the branches of dev/shop over Git HTTP, as a fetch does first.
     draftedBy: model
-    exec:
-      - sh
-      - -c
-      - n=homeostat-probe-issue; r=api/v1/repos/$GITEA_USER/$n; c() { curl -fsS -m 5 -o /dev/null -u "$GITEA_USER:$GITEA_PASSWORD" "$@"; }; z() { c -X DELETE http://localhost:3000/$r 2>/dev/null; }; trap z EXIT; trap 'exit 1' TERM INT HUP; z; c --json "{\"name\":\"$n\",\"private\":true}" http://proxy/api/v1/user/repos && c --json '{"title":"homeostat-probe"}' http://proxy/$r/issues && head -c 2000000 /dev/urandom | c -F 'attachment=@-;filename=homeostat-probe.zip' http://proxy/$r/issues/1/assets && c http://proxy/$r/issues/1
-    timeout: 15s
+    exec: [ sh, -c, GIT_TERMINAL_PROMPT=0 timeout 5 git ls-remote --exit-code --heads http://127.0.0.1/dev/shop.git >/dev/null ]
+    timeout: 7s
     work: requests
-  - name: gitea-push
-    workload: gitea
-    purpose: Pushes a 5 MB commit to a temporary repository through the proxy, and checks that Gitea serves the new ref.
-    creates: Briefly a private repository homeostat-probe-push and a folder in /tmp. Needs an ordinary Gitea account that may create and delete its own repositories.
-    credentials: { GITEA_USER: { file: ./credentials/GITEA_USER }, GITEA_PASSWORD: { file: ./credentials/GITEA_PASSWORD } }
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - n=homeostat-probe-push; r=$GITEA_USER/$n; d=$(mktemp -d /tmp/homeostat-probe-XXXXXX) || exit 1; c() { curl -fsS -m 4 -u "$GITEA_USER:$GITEA_PASSWORD" "$@"; }; z() { c -X DELETE http://localhost:3000/api/v1/repos/$r >/dev/null 2>&1; }; trap 'rm -rf "$d"; z' EXIT; trap 'exit 1' TERM INT HUP; z; c -o /dev/null --json "{\"name\":\"$n\",\"private\":true,\"auto_init\":true,\"readme\":\"Default\"}" http://proxy/api/v1/user/repos && cd "$d" && git init -q -b $n && head -c 5000000 /dev/urandom > $n && git -c core.compression=0 add . && git -c user.name=$n -c user.email=$n commit -qm $n && GIT_TERMINAL_PROMPT=0 timeout 8 git -c core.compression=0 -c credential.helper='!f() { printf "%s=%s\n" username "$GITEA_USER" password "$GITEA_PASSWORD"; }; f' push -q http://proxy/$r.git $n && sleep 2 && c "http://proxy/$r.git/info/refs?service=git-upload-pack" | grep -aq "$(git rev-parse HEAD)"
-    timeout: 15s
-    work: requests
-  - name: gitea-shop-accepts-push
-    workload: gitea
-    purpose: Does the first step of a push to dev/shop, as a dry run does, and changes nothing.
-    creates: Needs a Gitea account with write access to dev/shop.
-    credentials: { GITEA_USER: { file: ./credentials/GITEA_USER }, GITEA_PASSWORD: { file: ./credentials/GITEA_PASSWORD } }
-    draftedBy: model
-    exec: [ sh, -c, curl -fsS -m 6 -u "$GITEA_USER:$GITEA_PASSWORD" 'http://proxy/dev/shop.git/info/refs?service=git-receive-pack' | grep -aq report-status ]
-    timeout: 8s
-    work: requests
-  - name: gitea-webhook-delivery
+  - name: webhooks-delivered
     workload: db
-    purpose: "Checks the real webhook deliveries without sending one: no recent task has waited over 15 s, and those of the last 20 s did not all fail."
+    purpose: "Follows real webhooks: fails if one of the latest 20 is still undelivered while a task is stuck behind at least ten newer ones. Passes when deliveries keep up."
     draftedBy: model
     exec:
       - sh
       - -c
-      - r=$(psql -XAt -d gitea -c "select count(*) filter (where not is_delivered and age between 15 and 600)=0 and coalesce(bool_or(is_succeed) filter (where is_delivered and age between 2 and 20),true) from (select is_delivered,is_succeed,extract(epoch from now())-delivered/1e9 as age from hook_task order by id desc limit 200) t") && [ "$r" = t ]
-    timeout: 8s
+      - r=$(psql -XAt -d gitea -c 'select count(*) from (select is_delivered, row_number() over (order by id desc) n from hook_task order by id desc limit 20) t where n>10 and not is_delivered') && echo "overdue $r" && [ "$r" = 0 ]
+    timeout: 6s
+    work: jobs
+  - name: next-issue-number
+    workload: db
+    purpose: Checks without writing that each repository's next issue number is free; otherwise creating issues there fails.
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - r=$(psql -XAt -d gitea -c 'select count(*) from issue_index x join issue i on i.repo_id=x.group_id and i.index=x.max_index+1') && echo "collisions $r" && [ "$r" = 0 ]
+    timeout: 6s
+    work: requests
+  - name: refs-unlocked
+    workload: gitea
+    purpose: "Follows real pushes: fails if a ref lock has been held for over 15 s, which blocks pushes to that ref."
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - cd /data/data/gitea-repositories || exit 1; ! find . -path '*.git/objects' -prune -o -type f \( -path '*/refs/*.lock' -o -name HEAD.lock -o -name packed-refs.lock \) -mmin +0.25 -print | grep .
+    timeout: 6s
+    work: requests
+  - name: attachment-storage-write
+    workload: gitea
+    purpose: Writes 4 MiB to an unlinked file in the attachment folder as Gitea's user. Fails if the volume is full or the folder is unwritable.
+    creates: A temporary homeostat-probe file, unlinked at once
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - test -w /data/data/attachments && f=$(mktemp /data/data/attachments/tmp/homeostat-probe.XXXXXX) || exit 1; trap 'rm -f "$f"' EXIT; exec 3>"$f"; rm "$f"; head -c 4194304 /dev/zero >&3
+    timeout: 6s
+    work: requests
+  - name: push-handshake
+    workload: proxy
+    purpose: Authenticates and opens a push to dev/shop without sending anything. Fails if the account or repository refuses pushes.
+    creates: Needs an account and token with write access to dev/shop.
+    credentials: { GITEA_USER: { file: ./credentials/GITEA_USER }, GITEA_TOKEN: { file: ./credentials/GITEA_TOKEN } }
+    draftedBy: model
+    exec:
+      - bash
+      - -c
+      - set -o pipefail; curl -fsS -m 5 -u "$GITEA_USER:$GITEA_TOKEN" 'http://127.0.0.1/dev/shop.git/info/refs?service=git-receive-pack' | grep -ac report-status
+    timeout: 7s
+    work: requests
+  - name: webhooks-succeed
+    workload: db
+    purpose: "Follows real webhooks: fails if an active hook had at least two deliveries in the last 30 s and all failed. Passes in a lull."
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - "r=$(psql -XAt -d gitea -c 'select hook_id from (select hook_id,is_delivered,is_succeed,delivered from hook_task order by id desc limit 100) t join webhook w on w.id=hook_id where w.is_active and is_delivered and delivered/1e9>extract(epoch from now())-30 group by 1 having count(*)>1 and not bool_or(is_succeed)') && echo \"failing hooks: $r\" && [ -z \"$r\" ]"
+    timeout: 6s
     work: jobs
 inspections:
   - name: postgresql-sessions
@@ -89,54 +113,65 @@ inspections:
       - -ec
       - conf=$(tr '\0' ' ' </proc/1/cmdline | sed -nE 's/.*nginx.* -c ([^ ]+).*/\1/p'); nginx -T ${conf:+-c "$conf"} 2>&1 | grep -E '^nginx:|^\s*(client_max_body_size|worker_(processes|connections)|limit_(req|conn)|proxy_[a-z]+_timeout) ' | head -30
     draftedBy: nginx
-  - name: gitea-disk
+  - name: gitea-storage
     workload: gitea
-    purpose: Shows how full /data is, and its largest folders and files.
+    purpose: Shows what fills /data, and Git lock files older than 15 s.
     draftedBy: model
     exec:
       - sh
       - -c
-      - df --output=pcent,ipcent,target /data /tmp; timeout 4 du -xm -d3 /data 2>/dev/null | sort -rn | head -14; timeout 3 find /data -xdev -type f -size +8M -printf '%k KiB %p\n' 2>/dev/null | sort -rn | head -8; exit 0
+      - find /data -path '*.git/objects' -prune -o -path '*.git/*' -name '*.lock' -mmin +0.25 -printf 'stale-lock %p\n' | head -10; df -h /data; du -xm -d 3 /data | sort -rn | head -14
     timeout: 10s
-  - name: gitea-locks-permissions
-    workload: gitea
-    purpose: Lists old Git lock files, folders that Gitea cannot write to, and hooks that are not executable.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - timeout 6 find /data -xdev -name lost+found -prune -o '(' -type f -path '*.git/*' -name '*.lock' ! -newermt '15 seconds ago' -printf 'stale-lock %p\n' -o -type d ! -writable -printf 'unwritable %m %u %p\n' -o -type f -path '*.git/hooks/*' ! -name '*.sample' ! -executable -printf 'hook-not-executable %p\n' ')' 2>&1 | head -25; exit 0
-    timeout: 8s
-  - name: gitea-state
-    workload: gitea
-    purpose: Shows the state of Gitea's process, its answers directly and through the proxy, and when its configuration was changed.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep State /proc/1/status; for h in localhost:3000 proxy; do curl -s -m 3 -o /dev/null -w "%{http_code} $h\n" http://$h/api/healthz; done; stat -c '%y %n' /data/custom/conf/app.ini; cat /proc/[0-9]*/comm 2>/dev/null | grep '^git' | sort | uniq -c; exit 0
-    timeout: 10s
-  - name: gitea-webhooks-and-flags
+  - name: counters-behind
     workload: db
-    purpose: Shows webhooks with their last status, waiting deliveries, and counts of archived or broken repositories and blocked accounts.
+    purpose: Lists issue counters and id sequences that are behind their tables, as after a restore.
     draftedBy: model
     exec:
       - sh
       - -c
-      - "PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=1500' psql -XAt -d gitea -c \"select 'hook '||id||' active='||is_active||' last_status(1 ok, 2 failed)='||last_status from webhook order by id limit 15\" -c \"select 'waiting over 10 s: '||count(*) from hook_task where not is_delivered and delivered/1e9<extract(epoch from now())-10\" -c \"select 'repo '||id||' archived='||is_archived||' status='||status from repository where is_archived or status<>0 limit 8\" -c \"select 'blocked accounts: '||count(*) from \\\"user\\\" where type=0 and (prohibit_login or not is_active or must_change_password)\" 2>&1; exit 0"
+      - psql -XAt -d gitea -c "select 'issue-counter-behind repo '||group_id from issue_index x where max_index<(select max(index) from issue where repo_id=x.group_id)" -c "select 'sequence-behind '||sequencename from pg_sequences join pg_tables on sequencename=tablename||'_id_seq' where coalesce(last_value,0)<(xpath('//m/text()',query_to_xml(format('select max(id) m from %I',tablename),false,true,'')))[1]::text::bigint" 2>&1 | head -30
     timeout: 10s
-  - name: db-stopped-processes
+  - name: webhook-state
     workload: db
-    purpose: Lists the processes that a signal has stopped.
+    purpose: Shows webhook states and the outcomes of the latest deliveries.
     draftedBy: model
-    exec: [ sh, -c, "grep -s '^State:.T' /proc/[0-9]*/status | head -20; exit 0" ]
-    timeout: 5s
-  - name: proxy-processes-and-temp
-    workload: proxy
-    purpose: Shows stopped nginx processes and the state of its temporary folders, which large uploads need.
+    exec:
+      - sh
+      - -c
+      - psql -XA -d gitea -c 'select id,repo_id,is_active,last_status from webhook order by id limit 15' -c 'select is_delivered,is_succeed,count(*) from (select * from hook_task order by id desc limit 20) t group by 1,2' 2>&1; exit 0
+    timeout: 6s
+  - name: gitea-folders
+    workload: gitea
+    purpose: Shows where repositories, archives, queues and attachments are kept.
     draftedBy: model
-    exec: [ sh, -c, "grep -s '^State:.T' /proc/[0-9]*/status | head; stat -c '%a %U %n' /tmp/body /tmp/proxy 2>&1; df --output=pcent,target /tmp; exit 0" ]
+    exec: [ find, /data, -maxdepth, "4", -name, "*.git", -prune, -print, -o, -type, d, -print ]
+    timeout: 10s
+    once: true
+    declined: true
+  - name: gitea-settings
+    workload: gitea
+    purpose: Shows storage paths, limits and queue settings without secrets.
+    draftedBy: model
+    exec: [ grep, -E, "^(\\[|(ROOT|PATH|APP_DATA_PATH|TYPE|MAX_SIZE|MAX_FILES|ALLOWED_TYPES|ENABLED|MAX_OPEN_CONNS|DELIVER_TIMEOUT) *=)", /data/custom/conf/app.ini ]
     timeout: 5s
+    once: true
+    declined: true
+  - name: ci-source
+    workload: ci
+    purpose: Shows how webhooks are handled.
+    draftedBy: model
+    exec: [ cat, /app/ci.py ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: repositories
+    workload: db
+    purpose: Shows which repositories exist, and the webhook task columns.
+    draftedBy: model
+    exec: [ psql, -XA, -d, gitea, -c, "select id,owner_name,name,is_private,is_archived from repository limit 30", -c, \d hook_task ]
+    timeout: 5s
+    once: true
+    declined: true
 gauges:
   - name: postgresql-connections
     workload: db
@@ -160,11 +195,11 @@ gauges:
       - -ec
       - "conf=$(tr '\\0' ' ' </proc/1/cmdline | sed -nE 's/.*nginx.* -c ([^ ]+).*/\\1/p'); each=$(nginx -T ${conf:+-c \"$conf\"} 2>/dev/null | sed -nE 's/^[^#]*worker_connections +([0-9]+).*/\\1/p'); workers=$(grep -als '^nginx: worker' /proc/[0-9]*/cmdline | wc -l); echo \"$(cat /proc/net/tcp* | grep -c ' 01 ' || true) $((workers * ${each:-512}))\""
     draftedBy: nginx
-  - name: gitea-data-space
+  - name: gitea-volume
     workload: gitea
-    purpose: Prints the KiB used on /data and its capacity.
+    purpose: KiB used on /data against its capacity; pushes and uploads fail when it is full.
     draftedBy: model
-    exec: [ sh, -c, "df -Pk /data | awk 'NR==2{print $3, $3+$4}'" ]
+    exec: [ sh, -c, "df -Pk /data | awk 'NR==2{print $3,$3+$4}'" ]
     timeout: 5s
 repairs:
   - name: end-blocking-sessions
@@ -198,100 +233,67 @@ repairs:
     for: [ nginx-upstream-unreachable ]
     advice: unattended
     draftedBy: nginx
-  - name: gitea-move-archive-cache
-    workload: gitea
-    purpose: When repo-archive fills /data, moves the generated download archives to /tmp and leaves links in their place. Gitea can make them again. Refuses below 70 % use.
+  - name: advance-issue-counters
+    workload: db
+    purpose: Raises every issue counter that counters-behind lists to its highest issue number. Changes nothing otherwise.
     exec:
       - sh
       - -c
-      - "[ $(df --output=pcent /data | tr -dc 0-9) -ge 70 ] || exit 1; d=$(mktemp -d /tmp/gitea-archives-XXXXXX) || exit 1; find /data -xdev -type f -path '*/repo-archive/*' ! -path '*/repo-archive/tmp/*' ! -path '*.git/*' -exec sh -c 'd=$1; shift; for f; do mkdir -p \"$d${f%/*}\" && mv -n \"$f\" \"$d$f\" && ln -s \"$d$f\" \"$f\" && echo moved; done' sh \"$d\" {} + | grep -c moved"
+      - psql -XAt -d gitea -c 'update issue_index x set max_index=m from (select repo_id,max(index) m from issue group by 1) i where i.repo_id=x.group_id and max_index<m' | grep '^UPDATE [1-9]'
     instances: one
     effects: []
-    timeout: 45s
-    creates: A folder /tmp/gitea-archives-* and links to the files in it.
+    timeout: 20s
     draftedBy: model
     advice: unattended
-  - name: gitea-delete-archive-cache
-    workload: gitea
-    purpose: Has Gitea delete all generated download archives, when repo-archive fills /data or its files are missing.
-    exec: [ sh, -c, curl -fsS -m 40 -X POST -u "$GITEA_ADMIN_USER:$GITEA_ADMIN_PASSWORD" http://localhost:3000/api/v1/admin/cron/delete_repo_archives ]
-    instances: one
-    effects: []
-    timeout: 45s
-    creates: Needs a Gitea administrator's account.
-    deletes: The cached download archives of all repositories.
-    credentials: { GITEA_ADMIN_USER: { file: ./credentials/GITEA_ADMIN_USER }, GITEA_ADMIN_PASSWORD: { file: ./credentials/GITEA_ADMIN_PASSWORD } }
-    draftedBy: model
-    advice: ask
-  - name: gitea-move-stale-locks
-    workload: gitea
-    purpose: Moves aside all Git lock files older than 20 s that block pushes, shown as stale-lock. Refuses while a Git process that writes keeps running.
+  - name: advance-sequences
+    workload: db
+    purpose: Raises every id sequence that counters-behind lists, ending duplicate key errors. Never lowers one.
     exec:
       - sh
       - -c
-      - i=0; while grep -qsazE '^(receive-pack|gc|repack|pack-refs|update-ref|fetch)$' /proc/[0-9]*/cmdline; do i=$((i+1)); [ $i -lt 10 ] || exit 1; sleep 1; done; d=/data/stale-locks-$(date +%s); find /data -xdev -path '/data/stale-locks-*' -prune -o -type f -path '*.git/*' -name '*.lock' ! -newermt '20 seconds ago' -exec sh -c 'mkdir -p "$1${2%/*}" && mv -nv "$2" "$1$2.stale"' sh "$d" {} ';' | grep .
+      - psql -XAt -d gitea -c "select setval(quote_ident(s),m) from (select sequencename::text s,last_value v,(xpath('//m/text()',query_to_xml(format('select max(id) m from %I',tablename),false,true,'')))[1]::text::bigint m from pg_sequences join pg_tables on sequencename=tablename||'_id_seq') t where coalesce(v,0)<m" | grep .
     instances: one
     effects: []
-    timeout: 30s
-    creates: A folder /data/stale-locks-* with the moved files.
+    timeout: 20s
     draftedBy: model
     advice: unattended
-  - name: gitea-regenerate-hooks
+  - name: regenerate-git-hooks
     workload: gitea
-    purpose: Rewrites Gitea's own Git hooks in all repositories, when they are missing, broken or not executable, so that pushes fail or are not registered.
-    exec: [ gitea, --config, /data/custom/conf/app.ini, admin, regenerate, hooks ]
+    purpose: Rewrites Gitea's own Git hooks when pushes fail because a hook is missing or names a wrong path. Not for other push failures.
+    exec: [ gitea, admin, regenerate, hooks ]
     instances: one
-    effects: []
-    timeout: 45s
-    creates: Gitea's standard hook scripts.
-    draftedBy: model
-    advice: unattended
-  - name: gitea-flush-queues
-    workload: gitea
-    purpose: Makes Gitea work off its queues when webhook deliveries wait. Does not help if deliveries are tried and fail.
-    exec: [ gitea, --config, /data/custom/conf/app.ini, manager, flush-queues, --timeout, 30s ]
-    instances: all
     effects: []
     timeout: 40s
+    creates: Gitea's generated hook scripts
     draftedBy: model
     advice: unattended
-  - name: gitea-restore-folder-access
+  - name: set-aside-git-locks
     workload: gitea
-    purpose: Gives Gitea back access to its own folders that show as unwritable. Not if an operator has frozen them on purpose.
-    exec: [ sh, -c, "find /data -xdev -type d -user git ! -perm -u=rwx -exec chmod u+rwx {} ';' -print | grep -c ." ]
+    purpose: Moves Git lock files older than 20 s, as gitea-storage lists, to /data/stale-locks. Refuses while a git process older than 20 s could own them.
+    exec:
+      - bash
+      - -c
+      - p=$(ps -eo etimes=,comm=,args=) || exit 1; awk '$1>20 && $2~/^git($|-)/ && !/cat-file|defunct/{b=1} END{exit b}' <<<"$p" || exit 1; cd /data/data/gitea-repositories || exit 1; d=/data/stale-locks/$EPOCHSECONDS; r=1; while IFS= read -r -d '' f; do mkdir -p "$d/${f%/*}" && mv -nv "$f" "$d/$f" || exit 1; r=0; done < <(find . -path '*.git/objects' -prune -o -type f -name '*.lock' -mmin +0.33 -print0); exit $r
     instances: one
-    effects: [ releases ]
-    timeout: 30s
+    effects: []
+    timeout: 20s
+    creates: /data/stale-locks, holding the moved files
     draftedBy: model
-    advice: ask
-  - name: gitea-continue
+    advice: unattended
+  - name: move-archive-cache
     workload: gitea
-    purpose: Continues Gitea's processes when a signal has stopped them (state T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
-    instances: all
+    purpose: Moves generated download archives to /var/tmp when gitea-storage shows repo-archive filling /data. Those downloads may fail until the files are moved back or Gitea's archive cleanup runs.
+    exec:
+      - sh
+      - -c
+      - cd /data/data/repo-archive && [ -n "$(find . -type f -print -quit)" ] && [ $(df -Pk /var/tmp | awk 'NR==2{print $4}') -gt 1048576 ] && d=$(mktemp -d /var/tmp/repo-archive.XXXXXX) && mv -n ./* "$d"/ && echo "moved to $d"
+    instances: one
     effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: db-continue
-    workload: db
-    purpose: Continues PostgreSQL's processes when a signal has stopped them (state T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: proxy-continue
-    workload: proxy
-    purpose: Continues nginx's processes when a signal has stopped them (state T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
-    instances: all
-    effects: []
-    timeout: 10s
+    timeout: 45s
+    creates: A folder /var/tmp/repo-archive.* with the moved archives
     draftedBy: model
     advice: unattended
 unprobed:
-  - No webhook is sent as a test, because it would start work in ci; only the record of real deliveries is checked.
-  - Real writes to dev/shop are not probed, because they would change users' data; temporary repositories stand in for it.
-  - Archive downloads are not probed, because the logs show none and they leave cached files behind.
+  - "Creating issues and uploading attachments through the API: they change users' data, so only the issue counter and storage are checked."
+  - "Complete pushes with their hooks: they change repositories and trigger CI, so only the handshake and ref locks are checked."
+  - "Archive downloads and issue search: the logs show none."

@@ -11,37 +11,57 @@ probes:
     every: 30s
     work: requests
     draftedBy: mysql
-  - name: slurm-batch-job
+  - name: jobs-start
     workload: portal
-    purpose: Submits a one-CPU batch job as the portal's user to the default partition, and waits until it has completed successfully.
+    purpose: "Follows real jobs: fails if the controller does not answer, or a job has been pending for over 25 s, other than for its begin time, a dependency or its user's hold. Passes in a lull."
     user: "1000"
-    creates: A job named homeostat-probe with its accounting record.
     draftedBy: model
     exec:
-      - sh
+      - bash
       - -c
-      - "j=; trap '[ -z \"$j\" ] || timeout 2 scancel -Q $j' EXIT; trap 'exit 1' TERM INT HUP; e=$(($(date +%s)+10)); j=$(timeout 5 sbatch --parsable -J homeostat-probe -D /tmp -o /dev/null -n1 --mem=400 -t 10 --deadline=now+12minutes --no-requeue --wrap 'ls -d /data/.') || exit 1; while [ $(date +%s) -lt $e ]; do sleep 0.5; s=$(timeout 2 squeue -h -j $j -t all -o '%T %r'); case $s in COMPLETED*) j=; exit 0;; FAILED*|CANCELLED*|NODE_FAIL*|DEADLINE*|TIMEOUT*) break;; esac; done; echo \"job $j: $s\"; exit 1"
-    timeout: 15s
+      - o=$(SLURM_TIME_FORMAT=%s timeout 5 squeue -h -t PD -o '%V %i %r') || exit 1; awk -v n=$EPOCHSECONDS 'NF && n-$1>25 && $3!~/^(BeginTime|Dependency|JobHeldUser)/ {if(b++<5)print $2,$3} END{exit b>0}' <<<"$o"
+    timeout: 7s
     work: jobs
+  - name: submit-dry-run
+    workload: portal
+    purpose: Checks as the portal's user that the default partition would accept a batch job, without queuing it.
+    user: "1000"
+    draftedBy: model
+    exec: [ sbatch, --test-only, -J, homeostat-probe, -D, /data, -o, /dev/null, --wrap, "true" ]
+    timeout: 6s
+    work: requests
+  - name: accounting-query
+    workload: slurmdbd
+    purpose: Queries recent job records through slurmdbd and MariaDB.
+    draftedBy: model
+    exec: [ sh, -c, timeout 5 sacct -a -X -n -S now-60 -o jobid >/dev/null ]
+    timeout: 7s
+    work: requests
   - name: portal-results
     workload: portal
-    purpose: Fetches the results from the portal, as its clients do.
+    purpose: Asks the portal for results and checks that it returns a list.
+    draftedBy: model
+    exec: [ sh, -c, "curl -fsS -m 4 'http://127.0.0.1:8000/results?ids=0' | grep -q '^\\['" ]
+    timeout: 6s
+    work: requests
+  - name: analysis-dry-run
+    workload: portal
+    purpose: Checks that the real analysis script, with its resources and time limit, would be accepted, and that its output folders are writable.
     user: "1000"
     draftedBy: model
-    exec: [ sh, -c, "r=$(curl -fsS -m 6 -o /dev/null -w '%{http_code} %{size_download}' http://127.0.0.1:8000/results) || exit 1; set -- $r; [ \"$1\" = 200 ] && [ \"$2\" -gt 0 ]" ]
-    timeout: 8s
+    exec: [ sh, -c, cd /data && test -w results && test -w logs && timeout 5 sbatch --test-only -J homeostat-probe /app/analyse.sh 0 0 ]
+    timeout: 7s
     work: requests
-    declined: true
-  - name: slurm-accounting
-    workload: slurmdbd
-    purpose: Queries accounting as the portal's user, and checks that a job which has just completed was recorded in the database.
+  - name: analyses-finish
+    workload: portal
+    purpose: "Follows the portal's real jobs: fails if one is still running, suspended or completing 30 s after its start, or if several failed lately and none completed. Passes in a lull."
     user: "1000"
     draftedBy: model
     exec:
-      - sh
+      - bash
       - -c
-      - j=$(timeout 2 squeue -h -t CD -S e -o %A | head -1); if [ -z "$j" ]; then timeout 5 sacct -nX -S now-60 -o jobid >/dev/null; exit; fi; for i in 1 2 3 4 5 6 7 8; do o=$(timeout 4 sacct -nXP -j $j -o state) || exit 1; case $o in *COMPLETED*) exit 0;; esac; sleep 1; done; echo job $j is not recorded; exit 1
-    timeout: 14s
+      - o=$(SLURM_TIME_FORMAT=%s timeout 5 squeue -h -u portal -t all -o '%t %S') || exit 1; awk -v n=$EPOCHSECONDS '$1~/^(R|S|ST|CG)$/ && $2+0>0 && n-$2>30{s++} $1~/^(F|NF|TO|OOM)$/{f++} $1=="CD"{c++} END{print "stuck",s+0,"failed",f+0; exit (s>0 || (f>1 && !c))}' <<<"$o"
+    timeout: 7s
     work: jobs
 inspections:
   - name: mysql-sessions
@@ -52,96 +72,107 @@ inspections:
       - -ec
       - LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD || cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN"; $(command -v mariadb || command -v mysql) -uroot -Ne "select 'read_only', @@read_only; select db, command, state, count(*), concat(max(time), ' s') from information_schema.processlist group by 1, 2, 3 order by 4 desc limit 20"
     draftedBy: mysql
-  - name: slurm-nodes-partitions
+  - name: nodes-and-partitions
     workload: slurmctld
-    purpose: Shows whether the controller answers, the partitions, unavailable nodes with reason and author, and reservations.
+    purpose: Shows partition availability, unavailable nodes with reason and who set it, and reservations.
     draftedBy: model
     exec:
       - sh
       - -c
-      - exec 2>&1; timeout 3 scontrol ping | head -2; timeout 2 sinfo -h -o '%a partition=%P maxtime=%l nodes=%N'; timeout 2 sinfo -RNh -o '%N %T by=%u reason=%E'; timeout 2 scontrol -o show reservation | cut -c1-260 | head -8; exit 0
-    timeout: 12s
-  - name: slurm-waiting-jobs
+      - exec 2>&1; timeout 3 sinfo -h -o '%P %a max=%l nodes=%N'; timeout 3 sinfo -h -R -o '%N %T by=%u %E'; timeout 3 scontrol -o show reservation | head -8; exit 0
+    timeout: 11s
+  - name: job-reasons
     workload: slurmctld
-    purpose: Counts pending, suspended and completing jobs by reason, user and requested resources.
+    purpose: Counts jobs by state, reason, user and requested resources.
     draftedBy: model
-    exec: [ sh, -c, "timeout 5 squeue -h -t PD,S,ST,CG,RH,SE -o '%T %r uid=%U part=%P qos=%q cpus=%C mem=%m limit=%l' 2>&1 | sort | uniq -c | sort -rn | head -25; exit 0" ]
-    timeout: 8s
-  - name: slurm-long-jobs
-    workload: slurmctld
-    purpose: Lists jobs that have held resources for 15 s or more, id first. Ordinary jobs take a few seconds.
-    draftedBy: model
-    exec: [ sh, -c, "timeout 5 squeue -h -t R -o '%A %M uid=%U cpus=%C mem=%m nodes=%N limit=%l' | awk '$2 !~ /^0:(0[0-9]|1[0-4])$/' | head -25; exit 0" ]
-    timeout: 8s
-  - name: slurm-limits
-    workload: slurmctld
-    purpose: Shows the limits of associations, QOS and partitions, and the controller's job limits.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - exec 2>&1; timeout 3 sacctmgr -P show assoc format=account,user,qos,grpjobs,grpsubmit,grptres,grptresmins,maxjobs,maxsubmit,maxtres,maxwall | head -10; timeout 3 sacctmgr -P show qos format=name,flags,grpjobs,grpsubmit,grptres,maxjobspu,maxsubmitpu,maxtrespu,maxtres,maxwall | head -6; timeout 2 scontrol show partition | grep -E 'PartitionName|Allow|Deny|Max|State' | head -8; timeout 2 scontrol show config | grep -E '^(MaxJobCount|MaxDBDMsgs|DefMemPer|MaxMemPer)'; exit 0
-    timeout: 12s
-  - name: slurm-state-and-backlog
-    workload: slurmctld
-    purpose: Shows what fills the state volume, the permissions of the state and job directories, and the accounting backlog.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - exec 2>&1; df --output=pcent,ipcent,target /var/lib/slurm /data; stat -c '%a %U %n' /var/lib/slurm/state /data; find /var/lib/slurm -xdev -type f -size +1M -printf '%k KiB %u %p\n' | sort -rn | head -12; timeout 3 sdiag | grep -i 'agent queue size'; exit 0
-    timeout: 8s
-  - name: slurmctld-daemons
-    workload: slurmctld
-    purpose: Shows stopped or missing daemons, whether MUNGE works, and the key's permissions.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - exec 2>&1; for n in slurmctld munged; do p=$(pidof -s $n) && echo $n $(grep State /proc/$p/status) || echo $n MISSING; done; timeout 2 munge -n >/dev/null && echo munge ok || echo munge FAILS; stat -c '%a %U %y %n' /etc/munge/munge.key; exit 0
-    timeout: 6s
-  - name: slurmdbd-daemons
+    exec: [ sh, -c, timeout 5 squeue -h -o '%T %r user=%u qos=%q cpus=%C mem=%m' 2>&1 | sort | uniq -c | sort -rn | head -25 ]
+    timeout: 7s
+  - name: accounting-limits
     workload: slurmdbd
-    purpose: Shows stopped or missing daemons, and whether MUNGE works.
+    purpose: Shows association and QOS limits that can refuse or hold jobs.
     draftedBy: model
     exec:
       - sh
       - -c
-      - exec 2>&1; for n in slurmdbd munged; do p=$(pidof -s $n) && echo $n $(grep State /proc/$p/status) || echo $n MISSING; done; timeout 2 munge -n >/dev/null && echo munge ok || echo munge FAILS; exit 0
-    timeout: 6s
-  - name: portal-daemons
-    workload: portal
-    purpose: Shows stopped or missing daemons, and whether the portal can authenticate to the controller.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - exec 2>&1; for n in python3 munged; do p=$(pidof -s $n) && echo $n $(grep State /proc/$p/status) || echo $n MISSING; done; timeout 2 munge -n >/dev/null && echo munge ok || echo munge FAILS; timeout 3 scontrol ping 2>&1 | head -4; exit 0
+      - exec 2>&1; timeout 3 sacctmgr -P show assoc format=account,user,maxjobs,maxsubmit,grpjobs,grptres,grptresmins,maxwall,qos | head -15; timeout 3 sacctmgr -P show qos format=name,grpjobs,grptres,maxjobspu,maxsubmitpu,maxtres,maxwall | head -10
     timeout: 8s
-  - name: c1-daemons
-    workload: c1
-    purpose: Shows stopped or missing daemons, whether MUNGE works, and the state of the prolog, epilog and spool directory.
+  - name: controller-state
+    workload: slurmctld
+    purpose: Shows daemon states, whether munge works, and what fills the state volume.
     draftedBy: model
     exec:
       - sh
       - -c
-      - exec 2>&1; for n in slurmd munged; do p=$(pidof -s $n) && echo $n $(grep State /proc/$p/status) || echo $n MISSING; done; timeout 2 munge -n >/dev/null && echo munge ok || echo munge FAILS; stat -c '%a %U %y %n' /etc/slurm/prolog.sh /etc/slurm/epilog.sh /etc/slurm/slurm.conf; stat -c '%a %U %n' /var/spool/slurmd; df --output=pcent,target /var/spool/slurmd; exit 0
-    timeout: 6s
-  - name: c2-daemons
-    workload: c2
-    purpose: Shows stopped or missing daemons, whether MUNGE works, and the state of the spool directory.
+      - exec 2>&1; for p in $(pidof slurmctld munged); do grep -E '^(Name|State)' /proc/$p/status; done; timeout 2 munge -n >/dev/null && echo munge ok; df -h /var/lib/slurm; du -ak /var/lib/slurm | sort -rn | head -8
+    timeout: 7s
+  - name: portal-source
+    workload: portal
+    purpose: Shows how jobs are submitted and results are read.
     draftedBy: model
-    exec:
-      - sh
-      - -c
-      - exec 2>&1; for n in slurmd munged; do p=$(pidof -s $n) && echo $n $(grep State /proc/$p/status) || echo $n MISSING; done; timeout 2 munge -n >/dev/null && echo munge ok || echo munge FAILS; stat -c '%a %U %n' /var/spool/slurmd; df --output=pcent,target /var/spool/slurmd; exit 0
-    timeout: 6s
-  - name: mysql-daemon
-    workload: mysql
-    purpose: Shows whether a signal has stopped mariadbd.
-    draftedBy: model
-    exec: [ sh, -c, p=$(pidof -s mariadbd) && echo mariadbd $(grep State /proc/$p/status) || echo mariadbd MISSING; exit 0 ]
+    exec: [ cat, /app/portal.py ]
     timeout: 5s
+    once: true
+    declined: true
+  - name: node-scripts
+    workload: c1
+    purpose: Shows what the prolog and epilog depend on.
+    draftedBy: model
+    exec: [ cat, /etc/slurm/prolog.sh, /etc/slurm/epilog.sh ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: munge-startup
+    workload: slurmctld
+    purpose: Shows how munged is started, to draft a repair that starts it again.
+    draftedBy: model
+    exec: [ grep, -i, munge, /docker-entrypoint.sh ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: job-shapes
+    workload: portal
+    purpose: Shows the account and resources of real jobs, and the job folders.
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - sacct -a -X -P -S now-300 -o user,account,qos,partition,reqtres,timelimit | sort -u | head -20; find /data -maxdepth 2 -type d -printf '%M %u %p\n' | head -20
+    timeout: 10s
+    once: true
+    declined: true
+  - name: c1-state
+    workload: c1
+    purpose: Shows daemon states, munge, scratch and usage paths, and file locks that can block the epilog.
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - exec 2>&1; ps -o stat=,comm= -C slurmd,munged; timeout 2 munge -n >/dev/null && echo munge ok; stat -c '%A %U %n' /scratch /data/usage /data/usage/c1.log /data/results /data/logs /etc/slurm/*log.sh; df --output=pcent,ipcent /scratch; lslocks -n -o PID,COMMAND,MODE,PATH | head -10
+    timeout: 7s
+  - name: c2-state
+    workload: c2
+    purpose: Shows daemon states, munge, scratch and usage paths, and file locks that can block the epilog.
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - exec 2>&1; ps -o stat=,comm= -C slurmd,munged; timeout 2 munge -n >/dev/null && echo munge ok; stat -c '%A %U %n' /scratch /data/usage/c2.log; df --output=pcent,ipcent /scratch; lslocks -n -o PID,COMMAND,MODE,PATH | head -10
+    timeout: 7s
+  - name: portal-munge
+    workload: portal
+    purpose: Shows whether the portal can make the credentials that sbatch needs.
+    draftedBy: model
+    exec: [ sh, -c, exec 2>&1; pidof munged >/dev/null || echo munged missing; timeout 2 munge -n >/dev/null && echo munge ok || echo munge failing ]
+    timeout: 5s
+  - name: slot-holders
+    workload: slurmctld
+    purpose: Lists jobs that have held resources for over 15 s, with owner, CPUs and memory.
+    draftedBy: model
+    exec:
+      - bash
+      - -c
+      - SLURM_TIME_FORMAT=%s timeout 5 squeue -h -t R,S,CG -o '%A %T %u cpus=%C mem=%m %N %S' | awk -v n=$EPOCHSECONDS 'n-$NF>15{$NF="age=" (n-$NF); print}' | head -25
+    timeout: 7s
 gauges:
   - name: mysql-connections
     workload: mysql
@@ -151,27 +182,12 @@ gauges:
       - -ec
       - LOGIN=$(printenv MARIADB_ROOT_PASSWORD || printenv MYSQL_ROOT_PASSWORD || cat "${MARIADB_ROOT_PASSWORD_FILE:-${MYSQL_ROOT_PASSWORD_FILE:-/dev/null}}"); export MYSQL_PWD="$LOGIN"; $(command -v mariadb || command -v mysql) -uroot -Ne "select count(*), @@max_connections from information_schema.processlist"
     draftedBy: mysql
-  - name: slurm-state-space
+  - name: state-volume
     workload: slurmctld
-    purpose: Prints the KiB used on the state volume and its capacity. When it is full, jobs cannot be submitted.
+    purpose: KiB used on the state volume against its capacity; submissions fail when it is full.
     draftedBy: model
-    exec: [ sh, -c, "df -Pk /var/lib/slurm | awk 'NR==2{print $3, $3+$4}'" ]
+    exec: [ sh, -c, "df -Pk /var/lib/slurm | awk 'NR==2{print $3,$3+$4}'" ]
     timeout: 5s
-  - name: slurm-job-count
-    workload: slurmctld
-    purpose: Prints the jobs that the controller holds, and MaxJobCount.
-    draftedBy: model
-    exec: [ sh, -c, "m=$(scontrol show config | awk '$1==\"MaxJobCount\"{print $3}'); [ -n \"$m\" ] && echo $(squeue -h -a -r -t all -o %A | wc -l) $m" ]
-    timeout: 8s
-  - name: slurm-accounting-backlog
-    workload: slurmctld
-    purpose: Prints the messages waiting for slurmdbd, and the number at which they are discarded.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - u=$(sdiag | awk '/DBD Agent queue size/{print $NF}'); m=$(scontrol show config | awk '$1=="MaxDBDMsgs"{print $3}'); [ -n "$u" ] && [ -n "$m" ] && echo $u $m
-    timeout: 8s
 repairs:
   - name: mysql-end-blocking-sessions
     workload: mysql
@@ -218,178 +234,139 @@ repairs:
     for: [ mysql-host-blocked ]
     advice: unattended
     draftedBy: mysql
-  - name: slurm-resume-failed-nodes
+  - name: resume-failed-nodes
     workload: slurmctld
-    purpose: Resumes all nodes that Slurm itself drained or set down, as after a prolog or epilog error. Leaves nodes with an operator's reason alone. Does not help while the cause persists.
+    purpose: Resumes nodes that Slurm itself took out for a prolog, epilog, kill or launch failure or a reboot, as nodes-and-partitions shows. Leaves other reasons alone; no use while the cause persists.
     exec:
       - sh
       - -c
-      - n=$(sinfo -RNh -o '%N|%u|%E' | awk -F'|' '$2 ~ /^(slurm|root)/ && $3 ~ /^(Prolog error|Epilog error|Job epilog failed|Not responding|Kill task failed|Node unexpectedly rebooted|batch job complete failure|Duplicate jobid|SlurmdSpoolDir is full|Low RealMemory)( \[.*)?$/{print $1}' | sort -u | paste -sd,); [ -n "$n" ] && scontrol update NodeName=$n State=RESUME
+      - n=$(sinfo -h -N -R -o '%N|%E' | awk -F'|' '$2~/^(Prolog error|Epilog error|Kill task failed|batch job complete failure|Node unexpectedly rebooted)/{print $1}' | sort -u | paste -sd,); [ -n "$n" ] && scontrol update nodename="$n" state=resume
     instances: one
     effects: [ releases ]
     timeout: 15s
     draftedBy: model
     advice: unattended
-  - name: slurm-release-failed-launches
+  - name: release-failed-launches
     workload: slurmctld
-    purpose: Releases all jobs that Slurm held after a failed launch, once the nodes work. Leaves holds by users and administrators alone.
-    exec: [ sh, -c, "j=$(squeue -h -t PD -o '%i|%r' | awk -F'|' '$2 ~ /launch.failed.requeued.held/{print $1}' | paste -sd,); [ -n \"$j\" ] && scontrol release $j" ]
+    purpose: Releases all jobs that job-reasons shows as held after a failed launch. Leaves holds by people alone.
+    exec: [ sh, -c, "j=$(squeue -h -t PD -o '%i %r' | awk '/launch.failed.requeued.held/{print $1}' | paste -sd,); [ -n \"$j\" ] && scontrol release \"$j\"" ]
     instances: one
-    effects: [ releases ]
-    timeout: 20s
+    effects: []
+    timeout: 15s
     draftedBy: model
     advice: unattended
-  - name: slurm-partition-up
+  - name: open-partition
     workload: slurmctld
-    purpose: Sets partition normal up when it is down, drained or inactive. Not during maintenance; Slurm does not record who set that state.
+    purpose: Sets partition normal up when it is down, draining or inactive. Not during maintenance; Slurm does not record who closed it.
     exec: [ scontrol, update, PartitionName=normal, State=UP ]
     instances: one
     effects: [ releases ]
+    timeout: 10s
+    draftedBy: model
+    advice: ask
+  - name: continue-controller
+    workload: slurmctld
+    purpose: Continues slurmctld or munged when controller-state shows state T (stopped). Changes nothing otherwise.
+    exec: [ sh, -c, r=1; for p in $(pidof slurmctld munged); do grep -q '^State:.T' /proc/$p/status && kill -CONT $p && r=0; done; exit $r ]
+    instances: all
+    effects: []
+    timeout: 5s
+    draftedBy: model
+    advice: unattended
+  - name: continue-c1
+    workload: c1
+    purpose: Continues stopped slurmd or munged on c1 when the node does not respond. Changes nothing otherwise.
+    exec: [ sh, -c, r=1; for p in $(pidof slurmd munged); do grep -q '^State:.T' /proc/$p/status && kill -CONT $p && r=0; done; exit $r ]
+    instances: all
+    effects: []
+    timeout: 5s
+    draftedBy: model
+    advice: unattended
+  - name: continue-c2
+    workload: c2
+    purpose: Continues stopped slurmd or munged on c2 when the node does not respond. Changes nothing otherwise.
+    exec: [ sh, -c, r=1; for p in $(pidof slurmd munged); do grep -q '^State:.T' /proc/$p/status && kill -CONT $p && r=0; done; exit $r ]
+    instances: all
+    effects: []
+    timeout: 5s
+    draftedBy: model
+    advice: unattended
+  - name: start-controller-munge
+    workload: slurmctld
+    purpose: Starts munged when controller-state shows it missing. Refuses if it runs.
+    exec: [ sh, -c, "! pidof munged && setsid munged --force </dev/null >/dev/null 2>&1 && sleep 1 && munge -n >/dev/null" ]
+    user: munge
+    instances: all
+    effects: []
     timeout: 15s
-    draftedBy: model
-    advice: ask
-  - name: slurm-reconfigure
-    workload: slurmctld
-    purpose: Reloads slurm.conf when the running settings differ from it. It can undo partition changes that an operator made on purpose.
-    exec: [ scontrol, reconfigure ]
-    instances: one
-    effects: [ releases ]
-    timeout: 30s
-    draftedBy: model
-    advice: ask
-  - name: slurm-requeue-hold-job
-    workload: slurmctld
-    purpose: Requeues and holds one runaway job that keeps others waiting for resources. Not for a legitimate long job.
-    exec: [ scontrol, requeuehold, { param: job } ]
-    instances: one
-    params: { job: { printedBy: slurm-long-jobs, is: number } }
-    effects: [ destroys-state ]
-    timeout: 20s
-    deletes: The job's unsaved progress.
-    draftedBy: model
-    advice: ask
-  - name: slurm-move-stray-state-files
-    workload: slurmctld
-    purpose: When the state volume is at least 80 % full, moves large files that are not Slurm's state, such as dumps or logs, to a private directory in /data. Not for files that a running backup writes.
-    exec:
-      - sh
-      - -c
-      - "[ $(df --output=pcent /var/lib/slurm | tr -dc 0-9) -ge 80 ] || exit 1; d=$(mktemp -d /data/slurm-moved-XXXXXX) || exit 1; cd /var/lib/slurm && find . -xdev -type f -size +1M ! -path '*/hash.*' ! -name '*_state' ! -name '*_usage' ! -name '*_state.old' ! -name '*_usage.old' ! -name '*.new' ! -name 'last_*' ! -name 'priority_*' ! -name 'dbd.messages*' ! -name '*.key' -exec sh -c 'mkdir -p \"$1/${2%/*}\" && mv -nv \"$2\" \"$1/$2\"' sh \"$d\" {} ';' | grep . || { rmdir \"$d\"; exit 1; }"
-    instances: one
-    effects: []
-    timeout: 45s
-    creates: A directory /data/slurm-moved-* that holds the moved files.
+    creates: munged with its socket and pid file
     draftedBy: model
     advice: unattended
-  - name: slurmctld-continue
-    workload: slurmctld
-    purpose: Continues the controller's processes, including munged, when they show as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
+  - name: start-portal-munge
+    workload: portal
+    purpose: Starts munged when portal-munge shows it missing. Refuses if it runs.
+    exec: [ sh, -c, "! pidof munged && setsid munged --force </dev/null >/dev/null 2>&1 && sleep 1 && munge -n >/dev/null" ]
+    user: munge
     instances: all
     effects: []
-    timeout: 10s
+    timeout: 15s
+    creates: munged with its socket and pid file
     draftedBy: model
     advice: unattended
-  - name: slurmdbd-continue
+  - name: start-c1-munge
+    workload: c1
+    purpose: Starts munged when c1-state shows it missing. Refuses if it runs.
+    exec: [ sh, -c, "! pidof munged && setsid munged --force </dev/null >/dev/null 2>&1 && sleep 1 && munge -n >/dev/null" ]
+    user: munge
+    instances: all
+    effects: []
+    timeout: 15s
+    creates: munged with its socket and pid file
+    draftedBy: model
+    advice: unattended
+  - name: start-c2-munge
+    workload: c2
+    purpose: Starts munged when c2-state shows it missing. Refuses if it runs.
+    exec: [ sh, -c, "! pidof munged && setsid munged --force </dev/null >/dev/null 2>&1 && sleep 1 && munge -n >/dev/null" ]
+    user: munge
+    instances: all
+    effects: []
+    timeout: 15s
+    creates: munged with its socket and pid file
+    draftedBy: model
+    advice: unattended
+  - name: start-dbd-munge
     workload: slurmdbd
-    purpose: Continues slurmdbd or its munged when they show as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
+    purpose: Starts munged when accounting fails with authentication errors. Refuses if it runs.
+    exec: [ sh, -c, "! pidof munged && setsid munged --force </dev/null >/dev/null 2>&1 && sleep 1 && munge -n >/dev/null" ]
+    user: munge
     instances: all
     effects: []
-    timeout: 10s
+    timeout: 15s
+    creates: munged with its socket and pid file
     draftedBy: model
     advice: unattended
-  - name: mysql-continue
+  - name: continue-mariadb
     workload: mysql
-    purpose: Continues mariadbd when it shows as stopped (T). Changes nothing otherwise.
+    purpose: Continues mariadbd if a signal has stopped it and queries hang. Changes nothing otherwise.
     exec: [ sh, -c, p=$(pidof -s mariadbd) && grep -q '^State:.T' /proc/$p/status && kill -CONT $p ]
     instances: all
     effects: []
-    timeout: 10s
+    timeout: 5s
     draftedBy: model
     advice: unattended
-  - name: portal-continue
-    workload: portal
-    purpose: Continues the portal or its munged when they show as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, "p=$(grep -ls '^State:.T' /proc/[0-9]*/status | cut -d/ -f3); [ -n \"$p\" ] && kill -CONT $p" ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: c1-continue
-    workload: c1
-    purpose: Continues Slurm's daemons or munged on c1 when they show as stopped (T). Leaves suspended jobs alone.
-    exec: [ sh, -c, r=1; for p in $(pidof slurmd slurmstepd munged); do grep -qs '^State:.T' /proc/$p/status && kill -CONT $p && r=0; done; exit $r ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: c2-continue
-    workload: c2
-    purpose: Continues Slurm's daemons or munged on c2 when they show as stopped (T). Leaves suspended jobs alone.
-    exec: [ sh, -c, r=1; for p in $(pidof slurmd slurmstepd munged); do grep -qs '^State:.T' /proc/$p/status && kill -CONT $p && r=0; done; exit $r ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: slurmctld-start-munged
+  - name: requeue-slot-holder
     workload: slurmctld
-    purpose: Starts munged on the controller when it shows as MISSING. Refuses if it runs.
-    exec: [ sh, -c, "grep -qsx munged /proc/[0-9]*/comm && exit 1; munged </dev/null >/dev/null 2>&1; sleep 1; munge -n >/dev/null" ]
-    user: "998"
-    instances: all
-    effects: []
+    purpose: "Requeues and holds one job from slot-holders that starves the others. Not for legitimate long work: its progress is lost."
+    exec: [ scontrol, requeuehold, { param: job } ]
+    instances: one
+    params: { job: { printedBy: slot-holders, is: number } }
+    effects: [ destroys-state ]
     timeout: 15s
-    creates: A munged process with its socket.
+    deletes: The job's unsaved progress
     draftedBy: model
-    advice: unattended
-  - name: slurmdbd-start-munged
-    workload: slurmdbd
-    purpose: Starts munged on slurmdbd when it shows as MISSING. Refuses if it runs.
-    exec: [ sh, -c, "grep -qsx munged /proc/[0-9]*/comm && exit 1; munged </dev/null >/dev/null 2>&1; sleep 1; munge -n >/dev/null" ]
-    user: "998"
-    instances: all
-    effects: []
-    timeout: 15s
-    creates: A munged process with its socket.
-    draftedBy: model
-    advice: unattended
-  - name: portal-start-munged
-    workload: portal
-    purpose: Starts munged on the portal when it shows as MISSING. Refuses if it runs.
-    exec: [ sh, -c, "grep -qsx munged /proc/[0-9]*/comm && exit 1; munged </dev/null >/dev/null 2>&1; sleep 1; munge -n >/dev/null" ]
-    user: "998"
-    instances: all
-    effects: []
-    timeout: 15s
-    creates: A munged process with its socket.
-    draftedBy: model
-    advice: unattended
-  - name: c1-start-munged
-    workload: c1
-    purpose: Starts munged on c1 when it shows as MISSING. Refuses if it runs.
-    exec: [ sh, -c, "grep -qsx munged /proc/[0-9]*/comm && exit 1; munged </dev/null >/dev/null 2>&1; sleep 1; munge -n >/dev/null" ]
-    user: "998"
-    instances: all
-    effects: []
-    timeout: 15s
-    creates: A munged process with its socket.
-    draftedBy: model
-    advice: unattended
-  - name: c2-start-munged
-    workload: c2
-    purpose: Starts munged on c2 when it shows as MISSING. Refuses if it runs.
-    exec: [ sh, -c, "grep -qsx munged /proc/[0-9]*/comm && exit 1; munged </dev/null >/dev/null 2>&1; sleep 1; munge -n >/dev/null" ]
-    user: "998"
-    instances: all
-    effects: []
-    timeout: 15s
-    creates: A munged process with its socket.
-    draftedBy: model
-    advice: unattended
+    advice: ask
 unprobed:
-  - POST /jobs on the portal is not probed, because its body is unknown and it would leave a result among the users'; the probe uses sbatch as the same user.
-  - Jobs on each particular node are not probed, because a pinned job would fail while that node is busy or under maintenance.
+  - "POST /jobs end to end: each job leaves a result and a line in the monthly usage report, so a dry run and real jobs are checked instead."
+  - "The content of result files: it is users' data."
+  - "Writing job records to accounting: only queries and a generic database write are probed."

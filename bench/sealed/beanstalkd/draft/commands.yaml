@@ -2,240 +2,237 @@
 probes:
   - name: search-listings
     workload: web
-    purpose: Searches recent listings through lighttpd, PHP and Sphinx, as real clients do, and requires a successful, non-empty answer.
-    draftedBy: model
-    exec: [ sh, -c, 'o=$(curl -fsS -m 5 "http://127.0.0.1:8080/listings?q=sale&from=$(($(date +%s)-30))000") && [ -n "$o" ]' ]
-    timeout: 8s
-    work: requests
-  - name: queue-round-trip
-    workload: api
-    purpose: Puts, reserves and deletes an 8 KB job in a separate tube. Fails if beanstalkd hangs, drains, cannot write its log or refuses jobs of that size.
-    creates: One job in the tube homeostat-probe, removed at once, or by the next run if this one is ended.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 5;$s=IO::Socket::INET->new($ENV{QUEUE_ADDRESS}) or die qq{connect: $!\\n};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;read($s,my $x,$1+2) if $l=~/^RESERVED \\d+ (\\d+)/;$l} c('use homeostat-probe');c('watch homeostat-probe');c('ignore default')=~/^WATCHING 1\\r/ or die qq{watch failed\\n};$d='homeostat-probe ' x 512;$r=c(qq{put 1024 0 5 8192\\r\\n$d});$r=~/^INSERTED/ or die qq{put: $r\\n};while(c('reserve-with-timeout 0')=~/^RESERVED (\\d+)/){$i=$1;c(qq{delete $i})=~/^DELETED/ or die qq{delete failed\\n};$n++} exit !$n"
-    timeout: 8s
-    work: requests
-  - name: listings-jobs-progress
-    workload: queue
-    purpose: Checks the real listings tube without adding a job. Fails if the next ready job is over 15 s old, nobody watches waiting jobs, or five or more jobs are buried or twenty delayed.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 5;$s=IO::Socket::INET->new('127.0.0.1:11300') or die qq{connect: $!\\n};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^(?:OK|FOUND \\d+) (\\d+)/;$l.$x} sub v{my $k=$_[0];$t=~/^$k: (\\d+)/m?$1+0:0} c('use listings');$t=c('stats-tube listings');$t=~/^OK/ or die qq{no tube statistics\\n};die qq{jobs are buried\\n} if v('current-jobs-buried')>=5;die qq{jobs are delayed\\n} if v('current-jobs-delayed')>=20;die qq{no watchers\\n} if v('current-jobs-ready')&&!v('current-watching');if(c('peek-ready')=~/^FOUND (\\d+)/){$t=c(qq{stats-job $1});$g=v('age');die qq{next ready job is $g s old\\n} if $g>15}"
-    timeout: 8s
-    work: jobs
-  - name: index-write-dry-run
-    workload: indexer
-    purpose: Writes a listing with all its columns to the real index in a transaction, and rolls it back. Fails if Sphinx is unreachable or full of clients, or the index is missing or has another schema.
-    creates: One uncommitted homeostat-probe row, which is rolled back.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 5;$s=IO::Socket::INET->new($ENV{SEARCH_ADDRESS}) or die qq{connect: $!\\n};sub r{read($s,$h,4)==4 or die qq{closed\\n};read($s,$p,unpack('V',$h)&0xffffff);die substr($p,3).qq{\\n} if ord($p)==255} sub w{print $s pack('V',length($_[1])|($_[0]<<24)).$_[1]} r();w(1,pack('VVCx23',0x8200,1<<24,33).qq{probe\\0\\0});r();$d='homeostat-probe ' x 100;for $q('BEGIN',qq{REPLACE INTO $ENV{SEARCH_INDEX} (id,words,seller,price,postcode,title,summary) VALUES (4000000001,'$d',0,0,0,'homeostat-probe','homeostat-probe')},'ROLLBACK'){w(0,chr(3).$q);r()}"
-    timeout: 8s
-    work: requests
-inspections:
-  - name: queue-state
-    workload: queue
-    purpose: Shows drain mode, the job size limit, and for up to 15 tubes their ready, reserved, delayed and buried jobs, watchers and pause.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "$|=1;$SIG{ALRM}=sub{print qq{beanstalkd does not answer\\n};exit 0};alarm 4;$s=IO::Socket::INET->new('127.0.0.1:11300') or do{print qq{connect: $!\\n};exit 0};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^OK (\\d+)/;$x} print qq{$_\\n} for c('stats')=~/^((?:draining|max-job-size|job-timeouts|current-connections): \\S+)/mg;for $t(c('list-tubes')=~/^- (\\S+)/mg){next if $t eq 'homeostat-probe';last if ++$n>15;print join(' ',$t,c(qq{stats-tube $t})=~/^(?:current-jobs-|current-)?((?:ready|reserved|delayed|buried|watching|pause|pause-time-left): \\d+)/mg),qq{\\n}}"
-    timeout: 7s
-  - name: queue-head-jobs
-    workload: queue
-    purpose: Shows the id, age and retry counts of the next ready, delayed and buried job of listings, without their content. Many reserves point to a job that breaks the indexers.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "$|=1;$SIG{ALRM}=sub{print qq{beanstalkd does not answer\\n};exit 0};alarm 4;$s=IO::Socket::INET->new('127.0.0.1:11300') or do{print qq{connect: $!\\n};exit 0};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^(?:OK|FOUND \\d+) (\\d+)/;$l.$x} c('use listings');for $k(qw(ready delayed buried)){c(qq{peek-$k})=~/^FOUND (\\d+) (\\d+)/ or next;($i,$z)=($1,$2);print join(' ',$i,$k,qq{bytes: $z},c(qq{stats-job $i})=~/^((?:pri|age|delay|ttr|reserves|timeouts|releases|buries|kicks): \\d+)/mg),qq{\\n}}"
-    timeout: 7s
-  - name: queue-processes-and-files
-    workload: queue
-    purpose: Shows stopped processes, and the size, permissions and free space of beanstalkd's log directory.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep -l '^State:.T' /proc/[0-9]*/status 2>/dev/null | sed 's/^/stopped /'; d=/var/lib/beanstalkd; stat -c '%a %U %n' $d; df --output=pcent,ipcent,target $d; du -am $d | sort -rn | head -8; exit 0
-    timeout: 7s
-  - name: search-indexes
-    workload: search
-    purpose: Shows whether Sphinx answers, which indexes it serves, the columns of listings and its document count.
-    draftedBy: model
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "$|=1;sub e{print qq{$_[0]\\n};exit 0} $SIG{ALRM}=sub{e('searchd does not answer')};alarm 4;$s=IO::Socket::INET->new('127.0.0.1:9306') or e(qq{connect: $!});sub r{read($s,$h,4)==4 or e('connection closed');read($s,$p,unpack('V',$h)&0xffffff);e('error '.substr($p,3)) if ord($p)==255;ord($p)!=254} sub w{print $s pack('V',length($_[1])|($_[0]<<24)).$_[1]} r();w(1,pack('VVCx23',0x8200,1<<24,33).qq{probe\\0\\0});r();for $q('SHOW TABLES','DESCRIBE listings','SHOW INDEX listings STATUS'){w(0,chr(3).$q);1 while r();print join(' ',unpack('(C/a)*',$p)),qq{\\n} while r()}"
-    timeout: 7s
-  - name: search-processes-and-files
-    workload: search
-    purpose: Shows stopped processes, the client limit, connections by client (address in hexadecimal), and what fills the index volume.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep -l '^State:.T' /proc/[0-9]*/status 2>/dev/null | sed 's/^/stopped /'; grep max_children /etc/sphinxsearch/sphinx.conf; awk '$2~/:245A$/&&$4=="01"{split($3,a,":");n[a[1]]++}END{for(k in n)print n[k],"connections from",k}' /proc/net/tcp | sort -rn | head -6; d=/var/lib/sphinxsearch/data; stat -c '%a %U %n' $d; df --output=pcent,ipcent,target $d; du -am $d | sort -rn | head -8; exit 0
-    timeout: 7s
-  - name: api-workers
-    workload: api
-    purpose: Counts PHP processes by state (T is stopped), and shows the worker limit and the open connections from the web server.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - cat /proc/[0-9]*/stat 2>/dev/null | awk '$2~/php/{print $2,$3}' | sort | uniq -c; grep max_children /etc/php/8.2/fpm/php-fpm.conf; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$2~/:2328$/&&$4=="01"{n++}END{print n+0,"FastCGI connections"}'; exit 0
-    timeout: 7s
-  - name: indexer-state
-    workload: indexer
-    purpose: Shows the state of the indexer process (T is stopped), its tube and index, and whether it can connect to the queue and to Sphinx.
+    purpose: Searches recent listings through lighttpd, PHP and Sphinx as clients do, and requires a 200 with a JSON body.
     draftedBy: model
     exec:
       - bash
       - -c
-      - "cat /proc/[0-9]*/stat 2>/dev/null | awk '$2~/php/{print $2,$3}'; echo \"tube $QUEUE_TUBE index $SEARCH_INDEX\"; for a in \"$QUEUE_ADDRESS\" \"$SEARCH_ADDRESS\"; do timeout 2 bash -c ': </dev/tcp/$0/$1' \"${a%:*}\" \"${a#*:}\" 2>/dev/null && echo \"reachable $a\" || echo \"UNREACHABLE $a\"; done; exit 0"
-    timeout: 8s
-  - name: web-state
-    workload: web
-    purpose: Shows lighttpd's state (T is stopped), its limits, connections by client (address in hexadecimal), and its upload directory.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep State /proc/1/status; grep 'server.max-' /etc/lighttpd/lighttpd.conf; awk '$2~/:1F90$/&&$4=="01"{split($3,a,":");n[a[1]]++}END{for(k in n)print n[k],"connections from",k}' /proc/net/tcp | sort -rn | head -6; stat -c '%a %U %n' /tmp; df --output=pcent,target /tmp; exit 0
-    timeout: 7s
-gauges:
-  - name: search-connections
-    workload: search
-    purpose: Prints the open client connections and max_children, at which Sphinx refuses clients.
-    draftedBy: model
-    exec: [ awk, '$1=="max_children"{m=$3} $2~/:245A$/&&$4=="01"{n++} END{print n+0,m+0}', /etc/sphinxsearch/sphinx.conf, /proc/net/tcp ]
-    timeout: 5s
-  - name: web-connections
-    workload: web
-    purpose: Prints the open client connections and the number at which lighttpd stops accepting more.
-    draftedBy: model
-    exec: [ awk, '$1=="server.max-connections"{m=$3} $2~/:1F90$/&&$4=="01"{n++} END{print n+0,m+0}', /etc/lighttpd/lighttpd.conf, /proc/net/tcp ]
-    timeout: 5s
-  - name: api-busy-workers
-    workload: api
-    purpose: Prints the open FastCGI connections and the worker limit, above which requests wait.
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - cat /etc/php/8.2/fpm/php-fpm.conf /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$1=="pm.max_children"{m=$3} $2~/:2328$/&&$4=="01"{n++} END{print n+0,m+0}'
-    timeout: 5s
-  - name: queue-space
+      - r=$(curl -sS -m 4 -A homeostat-probe -w ' %{http_code}' "http://127.0.0.1:8080/listings?q=sale&from=$((EPOCHSECONDS-60))000") || exit 1; echo "status ${r##* }"; [[ ${r##* } == 200 && ( ${r:0:1} == '{' || ${r:0:1} == '[' ) ]]
+    timeout: 6s
+    work: requests
+  - name: listings-jobs-move
     workload: queue
-    purpose: Prints the KiB used on the queue's volume and the usable capacity.
+    purpose: "Follows real indexing work: fails if the next ready job in the listings tube is over 15 s old or the queue does not answer. Passes in a lull."
+    draftedBy: model
+    exec:
+      - bash
+      - -c
+      - exec 3<>/dev/tcp/127.0.0.1/11300 || exit 1; q(){ printf '%s\r\n' "$1" >&3; read -t 2 -r s a b <&3 || exit 1; }; q 'use listings'; q peek-ready; [[ $s == NOT_FOUND* ]] && exit 0; [[ $s == FOUND ]] || exit 1; id=$a; head -c $((${b%?}+2)) <&3 >/dev/null; q "stats-job $id"; [[ $s == NOT_FOUND* ]] && exit 0; [[ $s == OK ]] || exit 1; read -t 2 -r -N ${a%?} y <&3; [[ $y =~ age:\ ([0-9]+) ]] || exit 1; echo "job $id age ${BASH_REMATCH[1]}"; (( BASH_REMATCH[1] <= 15 ))
+    timeout: 6s
+    work: jobs
+  - name: queue-accepts-jobs
+    workload: api
+    purpose: Puts a 60 kB job with the API's own client into a separate tube, takes it back and deletes it. Fails on drain mode, a lowered size limit or a full binlog.
+    creates: One job in the tube homeostat-probe, deleted at once; if the probe is killed, the next run deletes it.
+    draftedBy: model
+    exec:
+      - php
+      - -r
+      - require '/app/common.php'; $q=new Queue(); $q->send('use homeostat-probe','USING'); $q->send('watch homeostat-probe','WATCHING'); $q->send('ignore default','WATCHING'); $id=$q->send("put 1024 0 60 60000\r\n".str_pad('homeostat-probe',60000),'INSERTED')[1]; do { [$j,$b]=$q->reserve(); $j or exit(1); $q->send("delete $j",'DELETED'); } while($j!=$id); exit(strlen($b)==60002?0:1);
+    timeout: 6s
+    work: requests
+  - name: index-accepts-rows
+    workload: api
+    purpose: Runs the indexer's REPLACE on the real index in a transaction and rolls it back. Fails if the index is missing or its columns do not match.
+    creates: An uncommitted row, rolled back.
+    draftedBy: model
+    exec:
+      - php
+      - -r
+      - require '/app/common.php'; $s=connect_search(); $s->query('BEGIN'); $s->query('REPLACE INTO '.setting('SEARCH_INDEX').' VALUES (1,'.quote(str_repeat('homeostat-probe ',250)).',0,0,0,'.quote('homeostat-probe').','.quote('homeostat-probe').')'); $s->query('ROLLBACK');
+    timeout: 6s
+    work: requests
+  - name: seller-locks-move
+    workload: api
+    purpose: "Follows real posts and transfers: fails if the same request waits for a seller's file lock for 3 s. Passes in a lull."
+    draftedBy: model
+    exec: [ sh, -c, "w(){ awk '/-> FLOCK/{print $6,$7}' /proc/locks; }; a=$(w); [ -z \"$a\" ] && exit 0; sleep 3; ! w | grep -Fx \"$a\"" ]
+    timeout: 6s
+    work: requests
+inspections:
+  - name: queue-state
+    workload: queue
+    purpose: Shows drain mode, job size limit, connections, and the listings tube's job states, watchers and pause.
     draftedBy: model
     exec:
       - sh
       - -c
-      - df -Pk /var/lib/beanstalkd | awk 'NR==2{printf "%.0f %.0f\n",$3,$3+$4}'
+      - printf 'stats\r\nstats-tube listings\r\nquit\r\n' | timeout 4 busybox nc -w 3 127.0.0.1 11300 | grep -E '^(name|draining|max-job-size|job-timeouts|current-(jobs-(ready|reserved|delayed|buried)|connections|watching|waiting)|pause|NOT_FOUND)' || echo 'no answer from beanstalkd'
+    timeout: 6s
+  - name: queue-process
+    workload: queue
+    purpose: Shows whether beanstalkd is stopped by a signal, its file limits and its binlog files.
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - for p in /proc/[0-9]*; do if grep -qsx beanstalkd $p/comm; then grep State $p/status; grep -E 'open files|file size' $p/limits; fi; done; ls -l /var/lib/beanstalkd | head -15; exit 0
     timeout: 5s
-  - name: search-space
+  - name: search-process
     workload: search
-    purpose: Prints the KiB used on the index volume and the usable capacity.
+    purpose: Shows searchd's state, threads, limits, and its index and binlog files.
+    draftedBy: model
+    exec: [ sh, -c, grep -E '^(State|Threads)' /proc/1/status; grep -E 'open files|file size' /proc/1/limits; ls -l /var/lib/sphinxsearch/data | head -24; exit 0 ]
+    timeout: 5s
+  - name: api-source
+    workload: api
+    purpose: Shows the routes, request formats and how jobs are put.
+    draftedBy: model
+    exec: [ head, -c, "6000", /app/api.php ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: indexer-source
+    workload: indexer
+    purpose: Shows the job format and how failing jobs are handled.
+    draftedBy: model
+    exec: [ cat, /app/indexer.php ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: shared-source
+    workload: api
+    purpose: Shows the application's files and its queue and search helpers.
+    draftedBy: model
+    exec: [ sh, -c, "ls -R /app; find /app -name '*.php' ! -name api.php ! -name indexer.php -exec cat {} +" ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: search-tools
+    workload: search
+    purpose: Shows which SQL clients and index tools exist.
+    draftedBy: model
+    exec: [ sh, -c, for t in mysql mariadb indextool busybox php; do command -v $t; done; ls -l /var/lib/sphinxsearch/data ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: php-modules
+    workload: indexer
+    purpose: Shows which PHP database modules can reach Sphinx.
+    draftedBy: model
+    exec: [ php, -m ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: queue-stats
+    workload: queue
+    purpose: Shows the tubes and the statistics that this beanstalkd offers.
     draftedBy: model
     exec:
       - sh
       - -c
-      - df -Pk /var/lib/sphinxsearch/data | awk 'NR==2{printf "%.0f %.0f\n",$3,$3+$4}'
+      - printf 'list-tubes\r\nstats\r\nstats-tube listings\r\nquit\r\n' | busybox nc -w 3 127.0.0.1 11300
+    timeout: 5s
+    once: true
+    declined: true
+  - name: queue-head-jobs
+    workload: queue
+    purpose: Shows size, age and attempts of the next ready, delayed and buried listing job, without content. Many reserves mean that a job fails again and again.
+    draftedBy: model
+    exec:
+      - bash
+      - -c
+      - "exec 3<>/dev/tcp/127.0.0.1/11300 || exit 0; q(){ printf '%s\\r\\n' \"$1\" >&3; read -t 2 -r s a b <&3 || { echo no answer; exit 0; }; }; q 'use listings'; for k in ready delayed buried; do q peek-$k; [[ $s == FOUND ]] || { echo \"none $k\"; continue; }; i=$a; n=${b%?}; head -c $((n+2)) <&3 >/dev/null; q \"stats-job $i\"; [[ $s == OK ]] && echo $i $k bytes: $n $(head -c $((${a%?}+2)) <&3 | grep -E '^(age|pri|time-left|reserves|timeouts|buries):'); done; exit 0"
+    timeout: 8s
+  - name: seller-lock-blockers
+    workload: api
+    purpose: Lists the pids that hold a file lock for which others wait, with the number of waiters.
+    draftedBy: model
+    exec: [ awk, '$2=="FLOCK"{h[$6]=$5} $2=="->"{w[$7]++} END{for(k in w)if(k in h)print h[k],"blocks",w[k],"waiters on",k}', /proc/locks ]
+    timeout: 5s
+  - name: index-schema
+    workload: api
+    purpose: Shows the served indexes and the columns of listings, or the error from Sphinx.
+    draftedBy: model
+    exec:
+      - php
+      - -r
+      - require '/app/common.php'; try { $s=connect_search(); foreach(['SHOW TABLES','DESCRIBE listings'] as $q) foreach($s->query($q)->fetch_all() as $r) echo implode(' ',$r),PHP_EOL; } catch(Throwable $e) { echo 'error ',$e->getMessage(),PHP_EOL; }
+    timeout: 16s
+gauges:
+  - name: search-threads
+    workload: search
+    purpose: searchd threads, about one per client, against max_children.
+    draftedBy: model
+    exec: [ awk, "/^Threads:/{print $2,150}", /proc/1/status ]
+    timeout: 5s
+  - name: queue-connections
+    workload: queue
+    purpose: beanstalkd's open files, mostly the connections that queue-state counts, against its limit.
+    draftedBy: model
+    exec: [ sh, -c, "for p in /proc/[0-9]*; do if grep -qsx beanstalkd $p/comm; then echo $(ls $p/fd | wc -l) $(awk '/open files/{print $4}' $p/limits); exit 0; fi; done; exit 1" ]
     timeout: 5s
 repairs:
-  - name: queue-kick-buried
+  - name: continue-beanstalkd
     workload: queue
-    purpose: Returns all buried listings jobs to the ready queue, when queue-state shows some and Sphinx works again. Does not help if the jobs themselves are invalid.
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 15;$s=IO::Socket::INET->new('127.0.0.1:11300') or die qq{connect: $!\\n};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^OK (\\d+)/;$l.$x} c('use listings');($n)=c('stats-tube listings')=~/^current-jobs-buried: (\\d+)/m;$n or die qq{no buried jobs\\n};$r=c(qq{kick $n});print $r;exit($r=~/^KICKED [1-9]/?0:1)"
-    instances: one
-    effects: []
-    timeout: 20s
-    draftedBy: model
-    advice: unattended
-  - name: queue-kick-delayed
-    workload: queue
-    purpose: Makes all delayed listings jobs ready, when they wait out a long retry delay after a fault that has passed. Not for jobs scheduled on purpose. Refuses while jobs are buried.
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 15;$s=IO::Socket::INET->new('127.0.0.1:11300') or die qq{connect: $!\\n};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^OK (\\d+)/;$l.$x} c('use listings');$t=c('stats-tube listings');die qq{jobs are buried\\n} if $t=~/^current-jobs-buried: [1-9]/m;($n)=$t=~/^current-jobs-delayed: (\\d+)/m;$n or die qq{no delayed jobs\\n};$r=c(qq{kick $n});print $r;exit($r=~/^KICKED [1-9]/?0:1)"
-    instances: one
-    effects: [ releases ]
-    timeout: 20s
-    draftedBy: model
-    advice: ask
-  - name: queue-unpause-listings
-    workload: queue
-    purpose: Ends the pause of the listings tube, when queue-state shows pause time left. Not during maintenance; beanstalkd does not record who paused it.
-    exec:
-      - perl
-      - -MIO::Socket::INET
-      - -e
-      - "alarm 8;$s=IO::Socket::INET->new('127.0.0.1:11300') or die qq{connect: $!\\n};sub c{print $s qq{$_[0]\\r\\n};my $l=<$s>;my $x;read($s,$x,$1+2) if $l=~/^OK (\\d+)/;$l.$x} c('stats-tube listings')=~/^pause-time-left: [1-9]/m or die qq{not paused\\n};$r=c('pause-tube listings 0');print $r;exit($r=~/^PAUSED/?0:1)"
-    instances: one
-    effects: [ releases ]
-    timeout: 10s
-    draftedBy: model
-    advice: ask
-  - name: queue-continue
-    workload: queue
-    purpose: Continues beanstalkd when it shows as stopped by a signal. Changes nothing otherwise.
-    exec: [ sh, -c, "r=1; for p in /proc/[0-9]*; do grep -qs '^State:.T' $p/status && kill -CONT ${p#/proc/} && r=0; done; exit $r" ]
+    purpose: Continues beanstalkd when queue-process shows state T (stopped). Changes nothing otherwise.
+    exec: [ sh, -c, "r=1; for p in /proc/[0-9]*; do grep -qsx beanstalkd $p/comm && grep -q '^State:.T' $p/status && kill -CONT ${p#/proc/} && r=0; done; exit $r" ]
     instances: all
     effects: []
-    timeout: 10s
+    timeout: 5s
     draftedBy: model
     advice: unattended
-  - name: search-continue
+  - name: continue-searchd
     workload: search
-    purpose: Continues searchd when it shows as stopped by a signal. Changes nothing otherwise.
-    exec: [ sh, -c, "r=1; for p in /proc/[0-9]*; do grep -qs '^State:.T' $p/status && kill -CONT ${p#/proc/} && r=0; done; exit $r" ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: api-continue
-    workload: api
-    purpose: Continues PHP processes that show as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, "r=1; for p in /proc/[0-9]*; do grep -qs '^State:.T' $p/status && kill -CONT ${p#/proc/} && r=0; done; exit $r" ]
-    instances: all
-    effects: []
-    timeout: 10s
-    draftedBy: model
-    advice: unattended
-  - name: web-continue
-    workload: web
-    purpose: Continues lighttpd when it shows as stopped (T). Changes nothing otherwise.
+    purpose: Continues searchd when search-process shows state T (stopped). Changes nothing otherwise.
     exec: [ sh, -c, grep -q '^State:.T' /proc/1/status && kill -CONT 1 ]
     instances: all
     effects: []
+    timeout: 5s
+    draftedBy: model
+    advice: unattended
+  - name: unpause-listings
+    workload: queue
+    purpose: Ends a pause of the listings tube when queue-state shows pause-time-left above 0. Not for a pause set for maintenance; beanstalkd does not record who set it.
+    exec:
+      - sh
+      - -c
+      - "q(){ printf '%s\\r\\nquit\\r\\n' \"$1\" | busybox nc -w 3 127.0.0.1 11300; }; q 'stats-tube listings' | grep -q '^pause-time-left: [1-9]' && q 'pause-tube listings 0' | grep -q ^PAUSED"
+    instances: one
+    effects: [ releases ]
+    timeout: 8s
+    draftedBy: model
+    advice: ask
+  - name: bury-failing-jobs
+    workload: queue
+    purpose: For 25 s, buries each job at the head of listings that has been reserved 3 or more times, as queue-head-jobs shows when indexers fail on it repeatedly. Jobs are kept and can be kicked. Not when Sphinx refuses all writes.
+    exec:
+      - bash
+      - -c
+      - timeout 3 bash -c 'head -c 1 </dev/tcp/search/9306' >/dev/null || exit 1; exec 3<>/dev/tcp/127.0.0.1/11300 || exit 1; q(){ printf '%s\r\n' "$1" >&3; read -t 3 -r s a b <&3 || exit 1; }; skip(){ head -c $((${b%?}+2)) <&3 >/dev/null; }; q 'use listings'; r=1; while ((SECONDS<25)); do sleep 0.2; q peek-ready; [[ $s == FOUND ]] || continue; i=$a; skip; q "stats-job $i"; [[ $s == OK ]] || continue; y=$(head -c $((${a%?}+2)) <&3); [[ $y =~ reserves:\ ([0-9]+) ]] && ((BASH_REMATCH[1]>=3)) || continue; q "reserve-job $i"; [[ $s == RESERVED ]] || continue; skip; q "bury $i 1024"; [[ $s == BURIED* ]] && echo buried $i && r=0; done; exit $r
+    instances: one
+    effects: []
+    timeout: 35s
+    draftedBy: model
+    advice: unattended
+  - name: kick-listing-jobs
+    workload: queue
+    purpose: Makes buried listing jobs ready again, or delayed ones if none is buried. Not for jobs set aside on purpose or that still break the indexer.
+    exec:
+      - sh
+      - -c
+      - printf 'use listings\r\nkick 100000\r\nquit\r\n' | busybox nc -w 5 127.0.0.1 11300 | grep '^KICKED [1-9]'
+    instances: one
+    effects: []
     timeout: 10s
+    draftedBy: model
+    advice: ask
+  - name: end-lock-blocker
+    workload: api
+    purpose: Ends one PHP worker from seller-lock-blockers if it still blocks others after 5 s, as in deadlocked transfers. Its request fails, and a transfer's seller counts may stay unadjusted.
+    exec:
+      - sh
+      - -c
+      - b(){ awk -v p="$1" '$2=="FLOCK"&&$5==p{h[$6]=1} $2=="->"{w[$7]=1} END{for(k in w)if(k in h)exit 0; exit 1}' /proc/locks; }; b "$1" && sleep 5 && b "$1" && grep -qa 'pool www' /proc/"$1"/cmdline && kill "$1"
+      - sh
+      - { param: pid }
+    instances: all
+    params: { pid: { printedBy: seller-lock-blockers, is: number } }
+    effects: []
+    timeout: 12s
     draftedBy: model
     advice: unattended
 unprobed:
-  - Posting a listing through the web entrance is not probed, because its request format and a way to remove it are not shown; the queue and index steps are probed separately.
-  - No probe follows its own job through the indexers, because the job format is not shown; the progress of real jobs is checked instead.
-  - Committing to the index and flushing it to disk are not probed, because the write probe rolls back to leave nothing behind.
-  - PUT uploads and migrations are not probed, because the logs show no example of them.
+  - "POST /listings and PUT /feeds end to end: they would publish a listing and change seller counts, so only their queue, lock and index steps are probed."
+  - "POST /transfers: it changes users' listings, so only its lock waits are followed."
+  - "Buried, delayed or long-reserved jobs: they show in queue-state but fail no probe unless ready jobs back up."

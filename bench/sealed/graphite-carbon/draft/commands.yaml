@@ -1,207 +1,248 @@
 # Commands that may run inside the application, once `homeostat review` has accepted them.
-probes:
-  - name: tarantool-write
-    workload: __CLUSTER__/rater
-    purpose: Connects to Tarantool from a rater, then writes, reads and removes a record. Fails if the server is unreachable, read-only or cannot write.
-    container: rater
-    creates: A homeostat-probe key in _schema, removed in the same transaction. The guest account must be allowed to evaluate and to write there.
-    draftedBy: model
-    exec:
-      - tarantool
-      - -e
-      - local c=require('net.box').connect(os.getenv('QUEUE'),{connect_timeout=2}) local ok,r=pcall(c.eval,c,[[local s,k=box.space._schema,'homeostat-probe-'..require('uuid').str() return box.atomic(function() s:insert{k,string.rep('x',1024)} local t=s:get{k} s:delete{k} return t~=nil end)]],{},{timeout=3}) print(tostring(r)) os.exit(ok and r and 0 or 1)
-    timeout: 8s
-    work: requests
-  - name: carbon-store-point
-    workload: __CLUSTER__/carbon
-    purpose: Sends a point through the line receiver under the usage schema and reads it back from its Whisper file.
-    container: carbon
-    creates: The metric usage.homeostat-probe.check and its directory, removed afterwards; a point stored late is removed by the next run.
-    draftedBy: model
-    exec:
-      - python3
-      - -c
-      - import socket,time,os,sys,signal,shutil,struct,atexit; d='/data/whisper/usage/homeostat-probe'; f=d+'/check.wsp'; atexit.register(shutil.rmtree,d,True); signal.signal(15,lambda *a:sys.exit(1)); t=int(time.time()); s=socket.create_connection(('127.0.0.1',2003),2); s.sendall(b'usage.homeostat-probe.check %d %d'%(t,t)+bytes([10])); s.close(); v=struct.pack('!d',t); ok=any(time.sleep(.25) or (os.path.isfile(f) and v in open(f,'rb').read()) for i in range(28)); sys.exit(0 if ok else 'point not stored within 7 s')
-    timeout: 12s
-    work: jobs
 inspections:
-  - name: tarantool-state
-    workload: __CLUSTER__/tarantool
-    purpose: Shows status, read-only mode, limits, memory use and the number of records in each space.
-    container: tarantool
-    draftedBy: model
-    exec:
-      - tarantool
-      - -e
-      - "local c=require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}) local ok,r=pcall(c.eval,c,[[local s=box.slab.info() local o={'status '..box.info.status,'read_only '..tostring(box.info.ro),'memtx_memory '..tostring(box.cfg.memtx_memory),'max_tuple '..tostring(box.cfg.memtx_max_tuple_size),'net_msg_max '..box.cfg.net_msg_max,'quota_used '..s.quota_used_ratio,'items_used '..s.items_used_ratio} for _,t in box.space._space:pairs(512,{iterator='GE'}) do local p=box.space[t[1] ] if p.index[0] and #o<28 then o[#o+1]=p.name..' records='..p:len()..' KiB='..math.floor(p:bsize()/1024) end end return table.concat(o,string.char(10))]],{},{timeout=3}) print(tostring(r)) os.exit(0)"
-    timeout: 8s
-  - name: tarantool-metrics
-    workload: __CLUSTER__/tarantool
-    purpose: Shows the queue server's own metrics.
-    container: tarantool
+  - name: whisper-files
+    workload: __CLUSTER__/carbon
+    purpose: Counts usage files by size and mode, and lists empty or unwritable ones. An odd size points to a truncated file or another retention.
+    container: carbon
     draftedBy: model
     exec:
       - sh
       - -c
-      - python3 -c "import urllib.request as u;print(u.urlopen('http://127.0.0.1:8000/metrics',timeout=3).read().decode())" 2>&1 | grep -v '^#' | cut -c1-140 | head -30; exit 0
+      - exec 2>&1; find /data/whisper/usage -name '*.wsp' -printf 'size=%s mode=%m\n' | sort | uniq -c | head -10; find /data/whisper -name '*.wsp' \( -empty -o ! -writable \) -printf 'unusable %p\n' | head -15
     timeout: 8s
-  - name: tarantool-process-disk
+  - name: tarantool-storage
     workload: __CLUSTER__/tarantool
-    purpose: Shows whether Tarantool is stopped, and the permissions, space and largest files of its volume.
+    purpose: Shows Tarantool's process state, free space, snapshots and write-ahead logs.
     container: tarantool
     draftedBy: model
-    exec: [ sh, -c, "grep State /proc/1/status; stat -c '%a %U %n' /data; df --output=pcent,ipcent /data; du -ak /data | sort -rn | head -8; exit 0" ]
-    timeout: 8s
-  - name: rsyslog-queues
+    exec: [ sh, -c, grep State /proc/1/status; df -h /data; ls -lt /data | head -20 ]
+    timeout: 5s
+  - name: syslog-sessions
     workload: __CLUSTER__/rsyslog
-    purpose: Shows rsyslog's exported queue sizes, discards and action failures, to tell which output blocks.
+    purpose: Counts established edge sessions (limit 200) and connections to the queue's intake.
+    container: rsyslog
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4=="01"{e+=($2~/:158A$/); q+=($3~/:1432$/)} END{print "edge-sessions",e+0; print "intake-connections",q+0}'
+    timeout: 5s
+  - name: queue-source
+    workload: __CLUSTER__/tarantool
+    purpose: Shows the queue's spaces, functions, intake and access rules.
+    container: tarantool
+    draftedBy: model
+    exec: [ cat, /app/queue.lua ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: rater-source
+    workload: __CLUSTER__/rater
+    purpose: Shows the report format and how failures are handled.
+    container: rater
+    draftedBy: model
+    exec: [ cat, /app/rater.lua ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: render-source
+    workload: __CLUSTER__/carbon
+    purpose: Shows the render API.
+    container: render
+    draftedBy: model
+    exec: [ cat, /app/render.py ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: helper-source
+    workload: __CLUSTER__/rsyslog
+    purpose: Shows the statistics exporter and shared Lua modules.
+    container: exporter
+    draftedBy: model
+    exec: [ sh, -c, "ls /app; find /app -name '*.lua' ! -name queue.lua ! -name rater.lua -exec cat {} +" ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: pipeline-metrics
+    workload: __CLUSTER__/rsyslog
+    purpose: Shows the metrics of rsyslog and the queue.
+    container: exporter
+    draftedBy: model
+    exec: [ tarantool, -e, "for _,h in ipairs({'127.0.0.1','tarantool'}) do print(require('http.client').get('http://'..h..':8000/metrics',{timeout=3}).body) end os.exit(0)" ]
+    timeout: 10s
+    once: true
+    declined: true
+  - name: carbon-tools
+    workload: __CLUSTER__/carbon
+    purpose: Shows the available tools and the layout of whisper files.
+    container: carbon
+    draftedBy: model
+    exec:
+      - sh
+      - -c
+      - for t in bash awk curl perl timeout busybox; do command -v $t; done; ls /usr/bin/whisper*; find /data/whisper -name '*.wsp' -printf '%s %p\n' | head -50
+    timeout: 5s
+    once: true
+    declined: true
+  - name: queue-tools
+    workload: __CLUSTER__/tarantool
+    purpose: Shows the tools in the jobs image.
+    container: tarantool
+    draftedBy: model
+    exec: [ sh, -c, for t in bash awk curl perl timeout busybox python3 tarantoolctl; do command -v $t; done; id ]
+    timeout: 5s
+    once: true
+    declined: true
+  - name: queue-state
+    workload: __CLUSTER__/tarantool
+    purpose: Shows read-only mode, backlog, memory, and whether a ledger rebuild has closed the intake. A rebuild ends by itself in 150 s; a restart begins it anew.
+    container: tarantool
+    draftedBy: model
+    exec:
+      - tarantool
+      - -e
+      - print(select(2,pcall(function() return require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}):eval([[return require('yaml').encode({read_only=box.info.ro,rebuilding=box.space.tasks:get('ledger')~=nil,waiting=box.space.reports:len(),ledger=box.space.ledger:len(),memtx_memory=box.cfg.memtx_memory,quota_used=box.slab.info().quota_used_ratio,connections=box.stat.net().CONNECTIONS.current})]],{},{timeout=3}) end))) os.exit(0)
+    timeout: 7s
+  - name: relay-queues
+    workload: __CLUSTER__/rsyslog
+    purpose: Shows which rsyslog queue is filling and which action is suspended or failing.
     container: exporter
     draftedBy: model
     exec:
       - sh
       - -c
-      - python3 -c "import urllib.request as u;print(u.urlopen('http://127.0.0.1:8000/metrics',timeout=3).read().decode())" 2>&1 | grep -v '^#' | grep -Ei 'size|full|discard|suspend|fail|error' | cut -c1-140 | head -30; exit 0
-    timeout: 8s
-  - name: rsyslog-state
-    workload: __CLUSTER__/rsyslog
-    purpose: Shows whether rsyslogd is stopped, its output targets, and its established inbound and outbound connections.
-    container: rsyslog
-    draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep State /proc/1/status; echo "audit=$AUDIT_ENABLED host=$AUDIT_HOST"; echo "queue=$QUEUE_HOST:$QUEUE_PORT"; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4=="01"{if($2~/:158A$/)a++;if($3~/:1432$/)b++;if($3~/:1972$/)c++}END{print "sessions",a+0;print "to-tarantool",b+0;print "to-audit",c+0}'; exit 0
-    timeout: 5s
-  - name: carbon-state
+      - timeout 4 busybox wget -qO- http://127.0.0.1:8000/metrics | grep -E '^rsyslog_(queue_(size|discarded_full)|action_(suspended|failed)_total)' || echo no statistics
+    timeout: 6s
+  - name: whisper-damage
     workload: __CLUSTER__/carbon
-    purpose: Shows whether carbon is stopped, its limits, how many usage files are being written, and unwritable or empty files.
+    purpose: Lists usage files that are unwritable, truncated or have a corrupt header. Replaces whisper-files, whose find options BusyBox lacks.
     container: carbon
     draftedBy: model
     exec:
-      - sh
+      - python3
       - -c
-      - grep State /proc/1/status; grep '^MAX_' /config/carbon.conf; df --output=pcent,ipcent /data; echo usage-files $(find /data/whisper/usage -name '*.wsp' ! -path '*homeostat-probe*' | wc -l); echo written-in-15s $(find /data/whisper/usage -name '*.wsp' ! -path '*homeostat-probe*' -newermt '15 seconds ago' | wc -l); find /data/whisper ! -writable -printf 'unwritable %m %u %p\n' | head -8; find /data/whisper -name '*.wsp' -empty -printf 'empty %p\n' | head -8; exit 0
-    timeout: 8s
-  - name: rater-state
-    workload: __CLUSTER__/rater
-    purpose: Shows whether the rater is stopped, its targets and its own metrics.
-    container: rater
+      - "import glob,os,whisper; exec('def bad(p):\\n try: a=whisper.info(p)[\"archives\"][-1]; return os.path.getsize(p)<a[\"offset\"]+a[\"size\"]\\n except Exception: return True'); f=sorted(glob.glob('/data/whisper/usage/*/*.wsp')); print(len(f),'files'); print(*[p+(' damaged' if os.access(p,6) else ' no-access') for p in f if not os.access(p,6) or bad(p)][:25],sep='\\n')"
+    timeout: 10s
+  - name: carbon-statistics
+    workload: __CLUSTER__/carbon
+    purpose: Shows Carbon's cache, errors, dropped creates and received points.
+    container: render
     draftedBy: model
-    exec:
-      - sh
-      - -c
-      - grep State /proc/1/status; echo "queue=$QUEUE carbon=$CARBON prefix=$METRIC_PREFIX"; python3 -c "import urllib.request as u;print(u.urlopen('http://127.0.0.1:8000/metrics',timeout=3).read().decode())" 2>&1 | grep -v '^#' | cut -c1-140 | head -25; exit 0
-    timeout: 8s
+    exec: [ sh, -c, timeout 5 busybox wget -qO- http://127.0.0.1:8080/metrics | grep -E '^(carbon_|render_read_errors_total)' | head -28 ]
+    timeout: 7s
 gauges:
-  - name: tarantool-memtx
-    workload: __CLUSTER__/tarantool
-    purpose: Prints the bytes used in the memtx arena and the quota at which writes fail.
-    container: tarantool
-    draftedBy: model
-    exec:
-      - tarantool
-      - -e
-      - local c=require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}) local s=c:eval('return box.slab.info()',{},{timeout=3}) print(string.format('%d %d',tonumber(s.arena_used),tonumber(s.quota_size))) os.exit(0)
-    timeout: 8s
-  - name: rsyslog-sessions
+  - name: syslog-session-slots
     workload: __CLUSTER__/rsyslog
-    purpose: Prints the established syslog sessions and maxSessions.
+    purpose: Established edge sessions against maxSessions.
     container: rsyslog
+    draftedBy: model
+    exec: [ sh, -c, "cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk '$4==\"01\" && $2~/:158A$/{n++} END{print n+0,200}'" ]
+    timeout: 5s
+  - name: queue-memory
+    workload: __CLUSTER__/tarantool
+    purpose: Bytes used in the memtx arena against the quota at which inserts fail.
+    container: tarantool
     draftedBy: model
     exec:
       - sh
       - -c
-      - echo $(cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | grep -cE ':158A [0-9A-F]+:[0-9A-F]+ 01 ') $(sed -n 's/.*maxSessions="\([0-9]*\)".*/\1/p' /config/rsyslog.conf)
-    timeout: 5s
-  - name: carbon-disk
-    workload: __CLUSTER__/carbon
-    purpose: Prints the KiB unavailable on the Whisper volume and its capacity.
-    container: carbon
-    draftedBy: model
-    exec: [ sh, -c, set -- $(df -Pk /data | tail -1); echo $(($2-$4)) $2 ]
-    timeout: 5s
-repairs:
-  - name: tarantool-continue
-    workload: __CLUSTER__/tarantool
-    purpose: Continues Tarantool when it shows as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, grep -q '^State:.T' /proc/1/status && kill -CONT 1 && sleep 1 && ! grep -q '^State:.T' /proc/1/status ]
-    container: tarantool
-    instances: all
-    effects: []
-    timeout: 8s
-    draftedBy: model
-    advice: unattended
-  - name: carbon-continue
-    workload: __CLUSTER__/carbon
-    purpose: Continues carbon-cache when it shows as stopped (T). Changes nothing otherwise.
-    exec: [ sh, -c, grep -q '^State:.T' /proc/1/status && kill -CONT 1 && sleep 1 && ! grep -q '^State:.T' /proc/1/status ]
-    container: carbon
-    instances: all
-    effects: []
-    timeout: 8s
-    draftedBy: model
-    advice: unattended
-  - name: rsyslog-continue
+      - timeout 4 busybox wget -qO- http://127.0.0.1:8000/metrics | awk '$1=="tnt_slab_arena_used"{u=$2} $1=="tnt_slab_quota_size"{q=$2} END{if(!q)exit 1; print u,q}'
+    timeout: 6s
+  - name: relay-backlog
     workload: __CLUSTER__/rsyslog
-    purpose: Continues rsyslogd when it shows as stopped (T), keeping its in-memory queues. Changes nothing otherwise.
-    exec: [ sh, -c, grep -q '^State:.T' /proc/1/status && kill -CONT 1 && sleep 1 && ! grep -q '^State:.T' /proc/1/status ]
-    container: rsyslog
+    purpose: Reports waiting for Tarantool against the relay queue's capacity.
+    container: exporter
+    draftedBy: model
+    exec: [ sh, -c, "timeout 4 busybox wget -qO- http://127.0.0.1:8000/metrics | awk '/^rsyslog_queue_size.*tarantool/{print $NF,20000; s=1} END{exit !s}'" ]
+    timeout: 6s
+repairs:
+  - name: set-aside-empty-whisper-files
+    workload: __CLUSTER__/carbon
+    purpose: Renames all zero-length whisper files that whisper-files lists, so that carbon creates them again. Files that hold data are left alone.
+    exec: [ sh, -c, "find /data/whisper -type f -name '*.wsp' -empty -mmin +0.25 -exec sh -c 'mv -n \"$0\" \"$0.empty-$(date +%s)\"' {} \\; -print | grep ." ]
+    container: carbon
     instances: all
     effects: []
-    timeout: 8s
+    timeout: 20s
+    creates: Renamed files ending in .empty-TIME
     draftedBy: model
     advice: unattended
-  - name: tarantool-allow-writes
+  - name: set-aside-damaged-whisper
+    workload: __CLUSTER__/carbon
+    purpose: Renames all usage files that whisper-damage lists as damaged, including empty ones, so Carbon creates them anew. Their history stays in the renamed files. Not for access problems.
+    exec:
+      - python3
+      - -c
+      - "import glob,os,sys,time,whisper; exec('def bad(p):\\n try: a=whisper.info(p)[\"archives\"][-1]; return os.path.getsize(p)<a[\"offset\"]+a[\"size\"]\\n except (whisper.CorruptWhisperFile,IndexError): return True'); f=[p for p in glob.glob('/data/whisper/usage/*/*.wsp') if os.access(p,6) and bad(p)]; time.sleep(2); f=[p for p in f if bad(p)]; [os.rename(p,p+'.damaged-'+str(time.time_ns())) for p in f]; print(*f); sys.exit(not f)"
+    container: carbon
+    instances: all
+    effects: []
+    timeout: 20s
+    creates: Renamed files ending in .damaged-TIME
+    draftedBy: model
+    advice: unattended
+  - name: allow-queue-writes
     workload: __CLUSTER__/tarantool
-    purpose: Turns read_only off on a server without replication. Not if a person set it on purpose; Tarantool does not record who did.
+    purpose: Turns read-only mode off when queue-state shows it on. Not if a person set it for maintenance; Tarantool does not record who did.
     exec:
       - tarantool
       - -e
-      - "local c=require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}) local r=c:eval('if not box.cfg.read_only or #box.info.replication>1 then return false end box.cfg{read_only=false} return not box.info.ro',{},{timeout=5}) os.exit(r and 0 or 1)"
+      - os.exit(require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}):eval('if not box.cfg.read_only then return 1 end box.cfg{read_only=false} return 0',{},{timeout=5}))
     container: tarantool
     instances: one
     effects: [ releases ]
     timeout: 10s
     draftedBy: model
     advice: ask
-  - name: tarantool-raise-memtx
+  - name: grow-queue-memory
     workload: __CLUSTER__/tarantool
-    purpose: When the memtx quota is at least 85 % used, raises it by 48 MiB, up to 160 MiB, until the next restart. Does not cure stalled consumers. Not if the container's memory limit is below 256 MiB.
+    purpose: Adds 32 MiB to memtx_memory, up to 160 MiB, when queue-state shows over 90 % of the quota used. Lasts until a restart; MEMTX_MEMORY must be raised before then.
     exec:
       - tarantool
       - -e
-      - local c=require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}) local r=c:eval('local s=box.slab.info() local n=math.min(box.cfg.memtx_memory+50331648,167772160) if s.quota_used<0.85*s.quota_size or n<=box.cfg.memtx_memory then return false end box.cfg{memtx_memory=n} return true',{},{timeout=5}) os.exit(r and 0 or 1)
+      - os.exit(require('net.box').connect('127.0.0.1:3301',{connect_timeout=2}):eval('local s,m=box.slab.info(),box.cfg.memtx_memory+33554432 if s.quota_used<0.9*s.quota_size or m>167772160 then return 1 end box.cfg{memtx_memory=m} return 0',{},{timeout=5}))
     container: tarantool
     instances: one
     effects: []
     timeout: 10s
     draftedBy: model
     advice: unattended
-  - name: carbon-restore-write-permission
-    workload: __CLUSTER__/carbon
-    purpose: Gives the owner write permission again on Whisper files and directories that carbon-state shows as unwritable. Not if they were frozen on purpose; does not fix wrong ownership.
-    exec: [ sh, -c, 'test -n "$(find /data/whisper ! -perm -u+w -print -quit)" && find /data/whisper ! -perm -u+w -exec chmod u+rwX {} +' ]
-    container: carbon
-    instances: one
-    effects: []
-    timeout: 15s
+unprobed:
+  - "Sending a report from the syslog port to the ledger: it would leave a charge, so real reports are followed instead."
+  - "Reports refused at the syslog port or rejected as invalid: they leave no overdue work to follow."
+  - "Ledger rebuilds: they close the intake and run only on request."
+probes:
+  - name: reports-rated
+    workload: __CLUSTER__/tarantool
+    purpose: "Follows real reports: fails if the oldest has waited over 20 s or the queue is read-only. Passes in a lull."
+    container: tarantool
     draftedBy: model
-    advice: unattended
-  - name: carbon-set-aside-empty-files
-    workload: __CLUSTER__/carbon
-    purpose: Renames the zero-length Whisper files that carbon-state shows as empty, so that carbon creates them again. Not while the volume is full.
     exec:
       - sh
       - -c
-      - s=$(date +%s); find /data/whisper -type f -name '*.wsp' -empty ! -newermt '10 seconds ago' | { r=1; while IFS= read -r f; do mv -n "$f" "$f.empty-$s" || exit 1; r=0; done; exit $r; }
-    container: carbon
-    instances: one
-    effects: []
-    timeout: 15s
-    creates: Renamed files with the suffix .empty and a timestamp.
+      - timeout 4 busybox wget -qO- http://127.0.0.1:8000/metrics | awk '$1=="queue_oldest_age_seconds"{s=1;a=$2} $1=="tnt_read_only"{r=$2} END{print "oldest",a,"read-only",r; exit (!s || a>20 || r>0)}'
+    timeout: 6s
+    work: jobs
+  - name: reports-forwarded
+    workload: __CLUSTER__/rsyslog
+    purpose: "Follows real reports: fails if more than 10 wait in a relay queue instead of reaching Tarantool. Passes in a lull."
+    container: exporter
     draftedBy: model
-    advice: unattended
-unprobed:
-  - The path of a report through rsyslog, the queue and the rater is not probed, because the report format is unknown and a test report could enter billing data.
-  - Render requests are not probed, because the description does not show their paths or parameters.
-  - Audit forwarding is not probed, because it is disabled.
+    exec:
+      - sh
+      - -c
+      - timeout 4 busybox wget -qO- http://127.0.0.1:8000/metrics | awk '/^rsyslog_queue_size/ && /edges|tarantool|audit/{s=1; if($NF>10){print; b=1}} END{exit (!s || b)}'
+    timeout: 6s
+    work: jobs
+  - name: charges-rendered
+    workload: __CLUSTER__/carbon
+    purpose: "Follows real charges: each zone's latest ledger entry aged 10 to 40 s must be readable through /render. Passes in a lull."
+    container: render
+    draftedBy: model
+    exec:
+      - tarantool
+      - -e
+      - local c=require('net.box').connect('tarantool:3301',{connect_timeout=2}) local n,w,q=os.time(),{},'' for _,r in ipairs(c.space.ledger:select({},{iterator='LE',limit=150,timeout=2})) do local x=r[2] local k,t='usage.'..tostring(x.zone)..'.cost',tonumber(x.time) if t and n-t>=10 and n-t<=40 and not w[k] and k:match('^[%w._-]+$') then w[k]=math.floor(t) q=q..'&target='..k end end if q=='' then os.exit(0) end local d=require('json').decode(require('http.client').get('http://127.0.0.1:8080/render?from='..(n-45)..q,{timeout=3}).body) local bad=0 for k,t in pairs(w) do local ok for _,p in ipairs(d[k] or {}) do ok=ok or p[2]==t end if not ok then bad=1 print('missing '..k) end end os.exit(bad)
+    timeout: 8s
+    work: jobs
+    declined: true
