@@ -29,6 +29,7 @@ import { runProposalCommand } from './plan/proposals/commands.ts';
 import type { AgentStateForProposals } from './plan/proposals/scope.ts';
 import { type ProposalCaller, waitingProposalCallers } from './plan/proposals/state.ts';
 import { canRunCommand, roleOfOperator } from './policy/authorization.ts';
+import { queueRepairForReview } from './queue-repair.ts';
 import type { StepLog } from './step-log.ts';
 
 /** A command's result before its message is rendered. */
@@ -140,6 +141,8 @@ function executeCommand(agent: CommandScope, log: StepLog, request: CommandReque
     }
     case 'feedback':
       return handleIncidentFeedback(agent, log, { ...command, person }, nowMs);
+    case 'keep':
+      return queueRepairForReview(agent, log, { ...command, person }, nowMs);
     case 'accept':
       return acceptIncident(agent, log, { ...command, person }, nowMs);
     case 'adopt-change':

@@ -81,7 +81,7 @@ import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
 import { withdrawDuplicates } from './plan/proposals/withdraw-duplicates.ts';
 import { storeTwinAnswer } from './plan/rehearsal/twin-requests.ts';
-import { repeatProposals } from './plan/sources/repeat-proposal.ts';
+import { repeatProposals } from './plan/sources/repeat-repairs.ts';
 import { StepLog } from './step-log.ts';
 
 /**

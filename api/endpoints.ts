@@ -121,6 +121,12 @@ export const apiEndpoints = {
     summary:
       'The last result of each accepted probe, inspection and gauge, and whether a probe is suspect; output needs the scope inspect',
   },
+  repairsToKeep: {
+    method: 'get',
+    path: '/v1/repairs-to-keep',
+    scope: 'read',
+    summary: 'The written repairs that have ended incidents, with their exact steps, and who has queued each for review',
+  },
   fleet: {
     method: 'get',
     path: '/v1/fleet',

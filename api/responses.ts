@@ -27,6 +27,7 @@ import type { ModelsView } from '../views/models.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PipelineView, StageView } from '../views/pipeline.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
+import type { RepairToKeep } from '../views/repairs-to-keep.ts';
 import type { RecordedQueryContext } from '../views/query/recording.ts';
 import type { PatchAnswerView, RolloutView } from '../views/rollout.ts';
 import type { SourceRow } from '../views/sources.ts';
@@ -51,6 +52,7 @@ export interface ApiResponseBodies {
   readonly readyz: { readonly status: 'ready' };
   readonly status: Overview;
   readonly commandResults: { readonly commands: readonly CommandRow[] };
+  readonly repairsToKeep: { readonly repairs: readonly RepairToKeep[] };
   readonly sources: { readonly sources: readonly SourceRow[] };
   readonly fleet: { readonly fleet: FleetView | null };
   readonly incidents: IncidentPage;

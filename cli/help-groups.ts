@@ -39,7 +39,7 @@ const namesOfGroup: Readonly<Partial<Record<Group, readonly string[]>>> = {
   respond: 'incident approvals reject ack override mute resume restart plan change outstanding breaker feedback'.split(
     ' ',
   ),
-  policy: ['review', 'policy', 'playbook', 'profile', 'record'],
+  policy: ['review', 'keep', 'policy', 'playbook', 'profile', 'record'],
   evaluate: [...specialistCommands, 'alerts', 'replay'],
   administer: ['config', 'hosts', 'sources', 'audit', 'store', 'fleet', 'mcp', 'completion'],
 };

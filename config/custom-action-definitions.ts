@@ -4,6 +4,7 @@ import {
   type CustomUndoDefinition,
   parameterMark,
 } from '../model/actions/custom-action.ts';
+import { stepText } from '../model/actions/repair-steps.ts';
 import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
 import type { DeclaredAction } from './commands/declared-actions.ts';
@@ -21,13 +22,14 @@ export function customActionDefinitions(all: readonly DeclaredAction[] = []): Cu
 
 /** The definition of one declaration, without its undo. */
 export function customActionDefinition(declaration: DeclaredAction): CustomUndoDefinition {
-  const { name, workload, http, exec, instances = 'all', params = {}, verify = [], purpose, deletes } = declaration;
+  const { name, workload, http, exec, instances = 'all', params = {}, verify = [], purpose } = declaration;
+  const { deletes, keptFrom, measured, steps, stepOf } = declaration;
   return {
     name: `custom.${name}`,
     hash: createHash('sha256').update(JSON.stringify(declaration)).digest('hex'),
     workload,
-    kind: http ? 'http' : exec ? 'exec' : 'signal',
-    command: commandTextOf(declaration),
+    kind: http ? 'http' : (exec ?? steps) ? 'exec' : 'signal',
+    command: steps && !exec ? withoutSecrets(steps.map(stepText).join('; ')) : commandTextOf(declaration),
     place: (['container', 'user', 'workdir'] as const).flatMap((key) =>
       declaration[key] ? `${key}: ${declaration[key]}` : [],
     ),
@@ -38,7 +40,8 @@ export function customActionDefinition(declaration: DeclaredAction): CustomUndoD
     undo: null,
     for: declaration.for ?? [],
     timeoutMs: declaration.timeout ?? timeoutMsDefault,
-    ...(purpose && { repair: { purpose: withoutSecrets(purpose), deletes: deletes ? withoutSecrets(deletes) : null } }),
+    ...(purpose && { repair: { purpose: withoutSecrets(purpose), deletes: deletes ? withoutSecrets(deletes) : null,
+...(keptFrom && { keptFrom }), ...(measured && { measured: measured.map((text) => withoutSecrets(text)) }), ...(steps && { steps }), ...(stepOf && { stepOf }) } }),
   };
 }
 

@@ -72,6 +72,8 @@ export type AgentCommand =
   /** Ends both a mute and a silence. */
   | { readonly type: 'resume-incident'; readonly incidentId: IncidentId; readonly why: string }
   | { readonly type: 'accept'; readonly incidentId: IncidentId; readonly why: string }
+  /** Queues the repair that ended an incident for `homeostat review`. */
+  | { readonly type: 'keep'; readonly incidentId: IncidentId }
   /** With `offer`, asks another operator to take over the incident; ownership changes only when they accept. */
   | {
       readonly type: 'own';

@@ -46,6 +46,7 @@ export interface ControlRecord {
     | 'unmuted'
     | 'owned'
     | 'feedback'
+    | 'keep-asked'
     | 'accepted'
     | 'acceptance-ended'
     | 'handover-offered'

@@ -110,6 +110,7 @@ const passingEvents: ReadonlySet<ControlRecord['event']> = new Set([
   'unmuted',
   'owned',
   'feedback',
+  'keep-asked',
   'handover-offered',
   'overridden',
 ]);

@@ -28,9 +28,8 @@ import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
 import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { type Situation, situationOf } from './situation.ts';
-import { countedRepairOf } from './sources/counted-repairs.ts';
 import { awaitPatchPreview, storePatchPreviews } from './sources/finding-patches.ts';
-import { repairToLearn, watchForRepair } from './sources/repair-watch.ts';
+import { repairToLearn, watchForRepair } from './sources/learn-repair.ts';
 import { proposeCandidates } from './sources/source-table.ts';
 import { isStopgapInsufficient } from './stopgap.ts';
 import { applyVetoes } from './vetoes/veto-table.ts';
@@ -95,7 +94,7 @@ function learnRepair(
   const { watch } = planning;
   const current = currentDecision(agent.knowledge, planning);
   if (watch === null || (current !== null && isChosenByModel(current.plan) && agent.executions.has(current.id))) return;
-  const repair = countedRepairOf(agent, incident, watch, nowMs) ?? repairToLearn(agent, incident, watch, nowMs);
+  const repair = repairToLearn(agent, incident, watch, nowMs);
   if (repair) log.note(repair);
   planning.watch = null;
 }

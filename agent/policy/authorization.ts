@@ -88,6 +88,7 @@ export const roleNeeded: Readonly<Record<AgentCommand['type'], OperatorRole>> = 
   'resume-incident': 'operator',
   own: 'operator',
   feedback: 'operator',
+  keep: 'operator',
   accept: 'operator',
   override: 'operator',
   'stop-after-step': 'operator',

@@ -19,6 +19,7 @@ import { modelsView } from '../../views/models.ts';
 import { type Overview, overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
 import { resolveEntityName } from '../../views/query/names.ts';
+import { repairsToKeep } from '../../views/repairs-to-keep.ts';
 import { withSituation } from '../../views/situation/situation.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';
@@ -39,6 +40,7 @@ type ReadNames =
   | 'statusText'
   | 'sources'
   | 'commandResults'
+  | 'repairsToKeep'
   | 'fleet'
   | 'incidents'
   | 'incident'
@@ -74,6 +76,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     commandResults: ({ context }) => ({
       commands: agent.commandResults?.(readerOf(agent, context.get('caller')).mayInspect === true) ?? [],
     }),
+    repairsToKeep: () => repairsToKeep(agent.knowledge()),
     fleet: () => ({ fleet: agent.fleet() }),
     incidents: ({ query }) => incidentPage(agent.knowledge(), query, clock.nowMs()),
     ...investigatedHandlers({ agent, clock }),

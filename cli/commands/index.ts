@@ -29,6 +29,7 @@ import { profileCommands } from './profile/definition.ts';
 import { trackRecordCommands } from './record/definition.ts';
 import { replayCommands } from './replay/definition.ts';
 import { reportCommands } from './report/definition.ts';
+import { keepCommands } from './keep/definition.ts';
 import { reviewCommands } from './review/definition.ts';
 import { runDaemonCommands } from './run/definition.ts';
 import { scanCommands } from './scan/definition.ts';
@@ -79,6 +80,7 @@ export const cliCommands: readonly CliCommandEntry[] = [
   ...chaosCommands,
   ...initCommands,
   ...reviewCommands,
+  ...keepCommands,
   ...doctorCommands,
   ...configCommands,
   ...completionCommands,

@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { phrase, t } from '../../model/messages/language.ts';
-import { actionFields, checkDeclaration, checkReferences, commandCharsMax, workloadField } from '../custom-actions.ts';
+import { actionFields, checkReferences, commandCharsMax, workloadField } from '../custom-actions.ts';
 import { durationMsSchema } from '../units.ts';
+import { actionNamesOf, checkRepair, stepsField } from './steps.ts';
 
 /* The schema of `commands.yaml`. It sets no default, so that the hash of an entry covers only what was written. */
 
@@ -34,6 +35,10 @@ const described = {
       'variables for the command, each `{ file: PATH }` on the agent’s machine or `{ secret: NAME, key: KEY }`',
     ),
   draftedBy: z.string().min(1).max(200).optional().describe('`model`, or the profile that suggested it'),
+  keptFrom: z
+    .templateLiteral(['INC-', z.string().regex(/^\d{4,12}$/)])
+    .optional()
+    .describe('the incident from which `homeostat keep` made it'),
 };
 
 /** What `homeostat review` writes. The hash of an entry leaves these out. */
@@ -85,6 +90,12 @@ export const gaugeCommandSchema = reading.extend({
 /** A repair without the checks that span its keys. */
 export const repairFields = actionFields.extend({
   ...described,
+  steps: stepsField,
+  measured: z
+    .array(z.string().max(9_000))
+    .max(4)
+    .optional()
+    .describe('the steps that ended that incident, if a model has since made them general'),
   advice: z
     .enum(['ask', 'unattended'])
     .optional()
@@ -92,8 +103,8 @@ export const repairFields = actionFields.extend({
   ...decided,
 });
 
-function checkCredentials({ exec, credentials }: z.output<typeof repairFields>, context: z.RefinementCtx): void {
-  if (credentials === undefined || exec !== undefined) return;
+function checkCredentials({ exec, steps, credentials }: z.output<typeof repairFields>, context: z.RefinementCtx): void {
+  if (credentials === undefined || (exec ?? steps) !== undefined) return;
   const params = { hint: t`remove ${'credentials'}` };
   context.addIssue({ code: 'custom', path: ['credentials'], message: t`applies only to exec`, params });
 }
@@ -111,7 +122,7 @@ const lists = z.strictObject({
   ),
   inspections: listOf(inspectionCommandSchema, 100).describe('each prints what an expert would read first'),
   gauges: listOf(gaugeCommandSchema, 100).describe('each prints a quantity, and then the limit at which work fails'),
-  repairs: listOf(repairFields.superRefine(checkDeclaration).superRefine(checkCredentials), 100)
+  repairs: listOf(repairFields.superRefine(checkRepair).superRefine(checkCredentials), 100)
     .superRefine(checkReferences)
     .describe('own actions for the menu'),
   unprobed: listOf(sentence, 20).describe('the kinds of work that no probe covers'),
@@ -141,6 +152,9 @@ function checkNames(commands: Commands, context: z.RefinementCtx): void {
       listOfName.set(name, earlier ?? kind);
     }
   const running = commands.inspections.filter((entry) => !isForDrafting(entry)).map(({ name }) => name);
+  for (const [index, repair] of commands.repairs.entries())
+    for (const taken of actionNamesOf(repair).filter((name) => name !== repair.name && listOfName.has(name)))
+      report(['repairs', index, 'name'], t`one of its steps needs the name ${taken}`, t`choose another name`);
   for (const [index, { params = {} }] of commands.repairs.entries())
     for (const [name, values] of Object.entries(params))
       if ('printedBy' in values && !running.includes(values.printedBy))

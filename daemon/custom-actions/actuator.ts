@@ -32,7 +32,9 @@ export function customActuator(options: CustomActuatorOptions): Actuator {
   return {
     name,
     get actions() {
-      return new Set(declarations().flatMap(({ http, name }) => ((http ?? engine) ? (`custom.${name}` as const) : [])));
+      // A repair that is offered as a written one has nothing of its own to run.
+      const runnable = declarations().filter(({ steps, exec }) => exec ?? !steps);
+      return new Set(runnable.flatMap(({ http, name }) => ((http ?? engine) ? (`custom.${name}` as const) : [])));
     },
     apply(call, done) {
       const run = () => perform(call, options).catch((error: Error) => unknownActionResponse(error.message));

@@ -1,5 +1,7 @@
+import type { IncidentId } from '../entity.ts';
 import { knownSecrets } from '../secrets/known-secrets.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
+import type { RepairStep } from './repair-steps.ts';
 
 export type CustomActionName = `custom.${string}`;
 
@@ -71,7 +73,17 @@ interface CustomActionFields {
   readonly for: readonly string[];
   readonly timeoutMs: number;
   /** Set for an accepted repair of `commands.yaml`. Both texts are its author's claims, which the owner has read. */
-  readonly repair?: { readonly purpose: string; readonly deletes: string | null };
+  readonly repair?: {
+    readonly purpose: string;
+    readonly deletes: string | null;
+    /** The incident from which the owner kept it, and the steps that ended that incident, if they were others. */
+    readonly keptFrom?: IncidentId;
+    readonly measured?: readonly string[];
+    /** Set if the repair is more than this one command. */
+    readonly steps?: readonly RepairStep[];
+    /** It is a later step of this repair, and is not offered by itself. */
+    readonly stepOf?: string;
+  };
 }
 
 /** What an engine runs in the instances of an action's target. */

@@ -199,7 +199,7 @@ export type CommandName = (typeof commandTable)[number]['name'];
 
 /** The first words of the commands that only the CLI has. The other front ends refuse them by name. */
 export const cliOnlyCommands: readonly string[] = `alerts audit backtest breaker case chaos chat completion config demo
-  describe doctor hosts init look map mcp models patch plan playbook profile record replay review scan shadow sources
+  describe doctor hosts init keep look map mcp models patch plan playbook profile record replay review scan shadow sources
   store transcript tui web`.split(/\s+/);
 
 /** Likewise, where the first word is a command of the table. */

@@ -1,4 +1,7 @@
 import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
+import type { CustomActionDefinition } from '../../../model/actions/custom-action.ts';
+import { fitsMenu, isCommandStep, stepActionName } from '../../../model/actions/repair-steps.ts';
+import { idNamed } from '../../../model/cluster/entity-alias.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { PlanStep } from '../../../model/plan.ts';
@@ -77,15 +80,31 @@ export function partsOfMove(fault: Fault, steps: readonly PlanStep[], move: Move
 }
 
 function stepsOf(fault: Fault, move: Move): PlanStep[] {
-  const { agent, topology } = fault;
-  if (!topology.workloads.has(move.workloadId)) return [];
-  if (move.kind === 'custom') {
-    const definition = agent.guard.policy.customActions?.find(({ name }) => name === move.name);
-    if (definition === undefined || declaredWorkloadId(definition, topology.inventory) !== move.workloadId) return [];
-    const found = customCandidateOf(fault, definition, workloadRef(move.workloadId), move.values ?? {});
-    return found === null ? [] : [found.step];
-  }
+  if (!fault.topology.workloads.has(move.workloadId)) return [];
+  if (move.kind === 'custom') return stepsOfOwnAction(fault, move);
   return stepsOfActions(fault, move.kind, move.kind === 'restart' ? restartsOf(fault, move) : increasesOf(fault, move));
+}
+
+/** A repair of several steps is one plan. It has none unless each of them can be taken. */
+function stepsOfOwnAction(fault: Fault, { name, workloadId, values = {} }: Extract<Move, { kind: 'custom' }>): PlanStep[] {
+  const { inventory } = fault.topology;
+  const declared = (wanted: string) => fault.agent.guard.policy.customActions?.find((one) => one.name === wanted);
+  const run = (definition: CustomActionDefinition | undefined): PlanStep[] => {
+    const id = definition && declaredWorkloadId(definition, inventory);
+    const found = definition && id && customCandidateOf(fault, definition, workloadRef(id), values);
+    return found ? [found.step] : [];
+  };
+  const first = declared(name);
+  if (first === undefined || first.repair?.stepOf || declaredWorkloadId(first, inventory) !== workloadId) return [];
+  const steps = first.repair?.steps;
+  if (steps === undefined) return run(first);
+  if (!fitsMenu(steps)) return [];
+  const parts = steps.map((step, index) => {
+    if (isCommandStep(step)) return run(declared(stepActionName(name, index)));
+    const restarted = idNamed([inventory], 'workload', step.workload) ?? '';
+    return stepsOfActions(fault, `restart-${index + 1}`, restartsOf(fault, { kind: 'restart', workloadId: restarted }));
+  });
+  return parts.some(({ length }) => length === 0) ? [] : parts.flat();
 }
 
 function stepsOfActions({ topology, facts }: Fault, name: string, actions: readonly ActionSpec[]): PlanStep[] {

@@ -8,7 +8,7 @@ import { movesOnHolders } from './holders.ts';
 import { movesFromLooks } from './looks.ts';
 import { modelChoices } from './model-choices.ts';
 import { playbookPlans } from './playbooks.ts';
-import { movesFromPrecedents } from './repeat-by-hand.ts';
+import { movesFromPrecedents } from './repeat-repairs.ts';
 import { undoOfBlamedChanges } from './undo.ts';
 
 interface Source {

@@ -74,7 +74,7 @@ async function acceptRepair(session: ReviewSession, signed: ListedCommand, wants
   const whyAsks = whyRepairAsks(before, repair);
   const unattended = wantsUnattended && whyAsks === null;
   try {
-    writeRules(config, name, 'ask');
+    writeRules(config, repair, 'ask');
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== exitCodes.usage) throw error;
     return waits(signed, t`the policy would not load with its rule: ${error.message}`);
@@ -82,7 +82,7 @@ async function acceptRepair(session: ReviewSession, signed: ListedCommand, wants
   if (!unattended && hasAutoRule(before, name) && !session.installed.exists && !(await isPolicyInForce(config)))
     return waits(signed, t`the agent has not read the new policy, and the old one would let it run alone`);
   if (!replaceEntry(config.commands!, signed, signed)) return waits(signed, changedMeanwhile());
-  if (unattended) writeRules(config, name, 'alone');
+  if (unattended) writeRules(config, repair, 'alone');
   const notes = [
     ...(unattended ? onceAloneNote(repair) : wantsUnattended && whyAsks ? [whyAsks] : []),
     ...policyNotesOn(loadPolicy(config), repair, unattended),
@@ -99,7 +99,7 @@ export function declineCommand(session: ReviewSession, name: string): Outcome {
   const declined = { kind: listed.kind, entry: { ...undecided(listed).entry, declined: true as const } };
   if (!replaceEntry(config.commands!, listed, declined)) return declineCommand(session, name);
   // The entry goes first, so that a broken policy cannot keep it running.
-  if (listed.kind === 'repairs') writeRules(config, name, 'none');
+  if (listed.kind === 'repairs') writeRules(config, { name }, 'none');
   return { name, result };
 }
 

@@ -11,7 +11,7 @@ import type { Outcome, ReviewSession } from './session.ts';
 /** How often the model corrects one entry in a review. */
 export const correctionsMax = 2;
 
-const sayTo = (io: CliIo, text: string): void => io.log(wrapped('', text, textLayoutOf(io).width).join('\n'));
+export const sayTo = (io: CliIo, text: string): void => io.log(wrapped('', text, textLayoutOf(io).width).join('\n'));
 
 /**
  * Drafts commands beside those that the file has.

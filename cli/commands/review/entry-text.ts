@@ -1,6 +1,7 @@
 import type { ListedCommand } from '../../../config/commands/acceptance.ts';
 import { type CommandEntry, type CommandKind, isForDrafting } from '../../../config/commands/schema.ts';
 import type { CustomParameter } from '../../../model/actions/custom-action.ts';
+import { isCommandStep, type RepairStep, stepText } from '../../../model/actions/repair-steps.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { withoutSecrets } from '../../../model/secrets/secret-patterns.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
@@ -74,7 +75,7 @@ export function deletionClaim({ kind, entry }: ListedCommand): string | undefine
 
 /** The keys that have a row of their own. Any other is shown as it is written, so that a new key is never hidden. */
 const described = `name workload purpose creates deletes credentials draftedBy accepted declined exec container user
-  timeout every once params undo advice instances effects`.split(/\s+/);
+  timeout every once params undo advice instances effects steps keptFrom measured`.split(/\s+/);
 
 function effectsText(effects: Repair['effects']): string {
   if (effects === undefined) return t`not stated, so it is taken to interrupt work`;
@@ -94,7 +95,7 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
     ...Object.entries(params).map(([name, values]): Row => [t`Parameter`, `{${name}}: ${parameterText(values)}`]),
     ...Object.entries(credentials).map(([name, from]): Row => [t`Credential`, `$${name}: ${credentialText(from)}`]),
     ...rest.map(([key, value]): Row => [key, typeof value === 'string' ? value : JSON.stringify(value)]),
-    [t`Replicas`, kind !== 'repairs' || 'http' in entry ? undefined : instances === 'one' ? t`one` : t`all that run`],
+    [t`Replicas`, kind !== 'repairs' || 'http' in entry ? undefined : (instances ?? ('steps' in entry ? 'one' : 'all')) === 'one' ? t`one` : t`all that run`],
     [t`Effects`, kind === 'repairs' ? effectsText(effects) : undefined],
     [t`Timing`, timing.join(', ') || undefined],
     [t`Undo`, kind === 'repairs' ? (undo ?? t`none`) : undefined],
@@ -106,25 +107,40 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
   ];
 }
 
-function placeText({ workload, container, user }: CommandEntry): string {
+function placeText({ workload, container, user }: Pick<CommandEntry, 'workload' | 'container' | 'user'>): string {
   const place = container === undefined ? workload : t`${workload}, container ${container}`;
   return user === undefined ? t`${place}, as the container's own user` : t`${place}, as the user ${user}`;
 }
 
+function stepLines(step: RepairStep, number: number, width: number): string[] {
+  const head = (text: string) => rowLines([[t`Step ${number}`, text]], width);
+  if ('restart' in step) return head(t`restart ${step.workload}`);
+  if (isCommandStep(step)) {
+    const place = step.inCopy ? t`${placeText(step)}, in a copy while it is stopped` : placeText(step);
+    return [...head(place), ...commandLines(step.exec, width)];
+  }
+  return [...head(t`change a setting of ${step.workload}`), ...quotedLines(withoutSecrets(stepText(step)), width)];
+}
+
 function commandBody(listed: ListedCommand, width: number): string[] {
   const { entry } = listed;
+  const { steps, keptFrom, measured = [] } = entry as Partial<Repair>;
   const deletes = deletionClaim(listed);
   const head: Row[] = [
     deletes === undefined
       ? [t`Deletes`, t`nothing, as its author claims`]
       : [t`MAY DELETE`, t`${deletes} (as its author claims)`],
     [t`Purpose`, entry.purpose],
-    [t`Where`, 'http' in entry ? entry.workload : placeText(entry)],
+    [t`Kept from`, keptFrom],
+    [t`Where`, 'http' in entry || steps ? entry.workload : placeText(entry)],
     [t`Creates`, entry.creates],
   ];
   return [
     ...rowLines(head, width),
     ...(entry.exec ? commandLines(entry.exec, width) : []),
+    ...(steps ?? []).flatMap((step, index) => stepLines(step, index + 1, width)),
+    ...rowLines([[t`Measured`, measured.length > 0 ? t`Only this original has run. The text above has not.` : undefined]], width),
+    ...measured.flatMap((text) => quotedLines(withoutSecrets(text), width)),
     ...rowLines(detailRows(listed), width),
   ];
 }

@@ -21,7 +21,10 @@ function reviewedSettingsOf(config: Config): ReviewedSettings {
   const accepted = listCommands(acceptedCommands(commands)).map(({ entry }) => entry);
   return {
     commands: dataOf(config.commands),
-    execWorkloads: accepted.flatMap((entry) => ('http' in entry ? [] : entry.workload)),
+    execWorkloads: accepted.flatMap((entry) => {
+ if ('steps' in entry && entry.steps) return entry.steps.filter((step) => 'exec' in step).map(({ workload }) => workload);
+ return 'http' in entry ? [] : entry.workload;
+}),
     secrets: accepted
       .flatMap(({ credentials = {} }) => Object.values(credentials))
       .flatMap((credential) => ('secret' in credential ? credential : [])),

@@ -2,6 +2,7 @@ import { workloadRoles } from '../../../model/cluster/membership.ts';
 import { t } from '../../../model/messages/language.ts';
 import { CliError } from '../../io.ts';
 import { printProblems } from '../../problems.ts';
+import { draftQueuedRepairs } from '../keep/queue.ts';
 import { missingCredentials } from './credentials.ts';
 import type { CommandOutcome } from './decide-command.ts';
 import { correctEntry, correctionsMax, draftAfterReads, draftEntries } from './drafting.ts';
@@ -22,13 +23,21 @@ import { type RoleItem, setRole } from './roles.ts';
 import type { Outcome, ReviewSession } from './session.ts';
 import { ReviewEnded, Terminal } from './terminal.ts';
 
+/** What `homeostat keep` has drafted. With `unattended`, the owner has already answered that question. */
+export interface KeptEntries {
+  readonly names: readonly string[];
+  readonly unattended: boolean;
+}
+
 /** The review in a terminal. Each answer is written before the next question. */
 export class InteractiveReview {
   readonly outcomes: Outcome[] = [];
   readonly #session: ReviewSession;
   readonly #terminal: Terminal;
+  readonly #kept: KeptEntries | undefined;
 
-  constructor(session: ReviewSession) {
+  constructor(session: ReviewSession, kept?: KeptEntries) {
+    this.#kept = kept;
     this.#session = session;
     this.#terminal = new Terminal(session.io);
   }
@@ -36,14 +45,19 @@ export class InteractiveReview {
   /** @returns whether it was interrupted */
   async run(): Promise<boolean> {
     try {
-      const { waiting, notes } = await readList(this.#session);
-      if (waiting.length > 0) await this.#walk(waiting, notes);
-      else await this.#browse();
+      await (this.#kept ? this.#walkNamed(this.#kept.names) : this.#walkAll());
       return false;
     } catch (error) {
       if (!(error instanceof ReviewEnded)) throw error;
       return error.isInterrupted;
     }
+  }
+
+  async #walkAll(): Promise<void> {
+    const first = await readList(this.#session);
+    await draftQueuedRepairs(this.#session, first.queued);
+    const { waiting, notes } = first.queued.length > 0 ? await readList(this.#session) : first;
+    await (waiting.length > 0 ? this.#walk(waiting, notes) : this.#browse());
   }
 
   async #walk(items: readonly ReviewItem[], notes: readonly string[] = []): Promise<void> {
@@ -198,6 +212,7 @@ export class InteractiveReview {
       return false;
     }
     terminal.say(...onceAloneNote(repair));
+    if (!mayDelete(repair) && this.#kept?.unattended) return true;
     if (!mayDelete(repair))
       return /^y(es)?$/i.test(await terminal.ask(`${t`May it run unattended while work is harmed?`} [y/N]`));
     return (

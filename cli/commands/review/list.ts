@@ -6,6 +6,9 @@ import type { CommandRow } from '../../../views/command-results.ts';
 import { columnLines } from '../../../views/plain-text.ts';
 import { getFromDaemon } from '../../daemon-client.ts';
 import { CliError } from '../../io.ts';
+import { stepText } from '../../../model/actions/repair-steps.ts';
+import type { RepairToKeep } from '../../../views/repairs-to-keep.ts';
+import { queuedRepairs } from '../keep/queue.ts';
 import { writtenEntry } from './commands-file.ts';
 import { unmetNeeds } from './decide-command.ts';
 import { cardLines, kindOf, wrapped } from './entry-text.ts';
@@ -19,25 +22,29 @@ export interface ReviewList {
   readonly declined: readonly Entry[];
   /** Null if no agent answers. */
   readonly results: readonly CommandRow[] | null;
+  /** The repairs that somebody has queued, and that have no entry yet. */
+  readonly queued: readonly RepairToKeep[];
   readonly notes: readonly string[];
 }
 
-async function lastResults(session: ReviewSession): Promise<readonly CommandRow[] | null> {
-  const config = session.config();
-  // Before this agent's first start, whatever answers at its port is another one.
-  if (!existsSync(apiTokenFilePath(config.stateDir))) return null;
+/** What the running agent knows. The review does not need it. */
+async function askAgent(session: ReviewSession): Promise<Pick<ReviewList, 'results' | 'queued'>> {
+  const [config, nothing] = [session.config(), { results: null, queued: [] }];
+  // Before this agent's first start, whatever answers at its port is another one, unless it is installed elsewhere.
+  const hasStarted = existsSync(apiTokenFilePath(config.stateDir));
+  if (!hasStarted && !session.installed.exists) return nothing;
   try {
-    const answer = await getFromDaemon(config, '/v1/commands');
-    return answer?.status === 200 ? (answer.body as { commands: CommandRow[] }).commands : null;
+    const answer = hasStarted ? await getFromDaemon(config, '/v1/commands') : null;
+    const results = answer?.status === 200 ? (answer.body as { commands: CommandRow[] }).commands : null;
+    return { results, queued: await queuedRepairs(session) };
   } catch (error) {
-    // The review does not need the agent.
-    if (error instanceof CliError) return null;
+    if (error instanceof CliError) return nothing;
     throw error;
   }
 }
 
 export async function readList(session: ReviewSession): Promise<ReviewList> {
-  const [results, { roles, notes }] = await Promise.all([lastResults(session), listRoles(session)]);
+  const [{ results, queued }, { roles, notes }] = await Promise.all([askAgent(session), listRoles(session)]);
   const entries = listEntries(
     session,
     results?.flatMap(({ name, isSuspect }) => (isSuspect ? name : [])),
@@ -47,6 +54,7 @@ export async function readList(session: ReviewSession): Promise<ReviewList> {
     accepted: entries.filter(({ state }) => state === 'accepted'),
     declined: entries.filter(({ state }) => state === 'declined'),
     results,
+    queued,
     notes: [...notes, ...unmetNeeds(session)],
   };
 }
@@ -66,7 +74,7 @@ function contentOf(item: ReviewItem): object {
   }
 }
 
-export function listJson(session: ReviewSession, { waiting, accepted, declined, results, notes }: ReviewList) {
+export function listJson(session: ReviewSession, { waiting, accepted, declined, results, queued, notes }: ReviewList) {
   const policy = loadPolicy(session.config());
   const rowOf = (item: ReviewItem) => ({
     name: item.name,
@@ -78,7 +86,7 @@ export function listJson(session: ReviewSession, { waiting, accepted, declined, 
     last: results?.find(({ name }) => name === item.name),
   });
   const { unprobed } = session.commands();
-  return { waiting: waiting.map(rowOf), accepted: accepted.map(rowOf), declined: declined.map(rowOf), unprobed, notes };
+  return { waiting: waiting.map(rowOf), accepted: accepted.map(rowOf), declined: declined.map(rowOf), queued, unprobed, notes };
 }
 
 function resultText(row: CommandRow | undefined, nowMs: number): string {
@@ -131,10 +139,18 @@ export function listText(session: ReviewSession, list: ReviewList, width: number
     const why = item.kind === 'role' ? null : whyEntryNotAcceptable(session, item);
     return [...cardLines(item, width), ...(why ? wrapped('  ', t`It cannot be accepted: ${why}.`, width) : []), ''];
   });
-  return [...cards, ...decidedLines(session, list, width), ...wrapped('', waitingText(list.waiting), width)].join('\n');
+  const queued = list.queued.flatMap(({ incidentId, queuedBy, steps }) => [
+    ...wrapped('', t`${queuedBy} has queued the repair of ${incidentId}.`, width),
+    ...steps.flatMap((step) => wrapped('  | ', stepText(step), width)),
+    ...wrapped('  ', t`To draft and accept it: ${`homeostat keep ${incidentId}`}`, width),
+    '',
+  ]);
+  const closing = wrapped('', waitingText(list.waiting, list.queued), width);
+  return [...cards, ...queued, ...decidedLines(session, list, width), ...closing].join('\n');
 }
 
-export function waitingText(waiting: readonly ReviewItem[]): string {
+export function waitingText(waiting: readonly ReviewItem[], queued: readonly RepairToKeep[] = []): string {
   const counts = [...Map.groupBy(waiting, kindOf)].map(([kind, { length }]) => `${translated(kind)} ${length}`);
-  return waiting.length === 0 ? t`Nothing waits for review.` : t`Waiting for review: ${counts.join(', ')}.`;
+  if (queued.length > 0) counts.push(`${t`queued repair`} ${queued.length}`);
+  return counts.length === 0 ? t`Nothing waits for review.` : t`Waiting for review: ${counts.join(', ')}.`;
 }

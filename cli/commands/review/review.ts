@@ -4,7 +4,7 @@ import { type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf, usag
 import { acceptNamed, acceptUnread } from './by-flags.ts';
 import { draftAfterReads, draftEntries } from './drafting.ts';
 import { outcomeLines, wrapped } from './entry-text.ts';
-import { InteractiveReview } from './interactive.ts';
+import { InteractiveReview, type KeptEntries } from './interactive.ts';
 import { declineEntry, entryNamed, isWaiting, listEntries } from './items.ts';
 import { listJson, listText, readList, unprobedLines, waitingText } from './list.ts';
 import { rolesFromFlag, setRole } from './roles.ts';
@@ -41,8 +41,8 @@ export async function reviewCommand(io: CliIo, _args: readonly string[], options
 }
 
 /** @param isInstalled false right after `init`, which prints the command that installs the agent */
-export async function reviewInTerminal(session: ReviewSession, isInstalled = true): Promise<number> {
-  const review = new InteractiveReview(session);
+export async function reviewInTerminal(session: ReviewSession, isInstalled = true, kept?: KeptEntries): Promise<number> {
+  const review = new InteractiveReview(session, kept);
   const isInterrupted = await review.run();
   // It also catches up with changes that were made by hand.
   await session.installed.update();
@@ -89,8 +89,8 @@ async function decideByFlags(session: ReviewSession, options: CliOptions): Promi
 }
 
 /** What is still open, and how the decisions reach the agent. */
-async function closingOf(session: ReviewSession, outcomes: readonly Outcome[], isInstalled = true) {
-  const { waiting, notes, results } = await readList(session);
+export async function closingOf(session: ReviewSession, outcomes: readonly Outcome[], isInstalled = true) {
+  const { waiting, queued, notes, results } = await readList(session);
   const [{ width }, { upgrade }] = [textLayoutOf(session.io), session.installed];
   const paragraphs = (...texts: readonly string[]) => texts.flatMap((text) => wrapped('', text, width));
   const isApplied = results !== null && outcomes.some(({ result }) => result !== 'waiting');
@@ -107,6 +107,6 @@ async function closingOf(session: ReviewSession, outcomes: readonly Outcome[], i
     unprobed: session.commands().unprobed,
     notes,
     ...(upgrade && { install: upgrade }),
-    lines: [...unprobedLines(session, width), ...paragraphs(...notes, waitingText(waiting)), ...applying],
+    lines: [...unprobedLines(session, width), ...paragraphs(...notes, waitingText(waiting, queued)), ...applying],
   };
 }

@@ -3,6 +3,7 @@ import { runPlaybookTests } from '../../../agent/plan/playbooks/playbook-tests.t
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import { type CauseKind, causeTraits, diagnosisConfidenceMin } from '../../../model/incident.ts';
 import { t, term } from '../../../model/messages/language.ts';
+import { isWrittenAction } from '../../../model/plans/written-steps.ts';
 import { canSignalTriggerAction, signalTraits } from '../../../model/signal.ts';
 import { formatAction } from '../../../model/text.ts';
 import type { DecisionView } from '../../../views/decision.ts';
@@ -48,6 +49,8 @@ export function whyPlaybookCannotBeLearned({
   if (outcome.result !== 'succeeded')
     return t`${id} did not help: its outcome is ${term(outcome.result)}: ${outcome.why}`;
   if (relapsed) return t`${id} did not help: the fault came back soon after it`;
+  if (plan.steps.some(({ action }) => isWrittenAction(action.name)))
+    return t`${id} is a written repair, which no playbook may hold; \`homeostat keep\` keeps the one that ended an incident`;
   if (plan.steps.every(({ action }) => action.name === 'person.page'))
     return t`${id} only paged, and remediated nothing`;
   return plan.cause.kind.startsWith('planned-') ? t`${id} was a planned change, and remediated no fault` : null;

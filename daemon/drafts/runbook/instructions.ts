@@ -22,7 +22,8 @@ type Classification =
    * as "Make sure that ...".
    */
   | { readonly kind: 'diagnostic' | 'pause' | 'negated' | 'rollback' | 'escalation' | 'background' | 'open' | 'gate' }
-  | { readonly kind: 'manual' | 'conditional'; readonly why: string };
+  /** `otherwise` is what a command would be without its condition. */
+  | { readonly kind: 'manual' | 'conditional'; readonly why: string; readonly otherwise?: Classification };
 
 /** One thing that a runbook says to do, or not to do. */
 export type RunbookInstruction = Classification & {
@@ -47,7 +48,8 @@ interface Parsed {
 
 const isChange = ({ translation }: TranslatedCommand) => translation?.kind !== 'read-only';
 const isPause = ({ words, isScripted }: TranslatedCommand) => words[0] === 'sleep' && !isScripted;
-const conditional = (): Classification => ({
+const conditional = (otherwise?: Classification): Classification => ({
+  ...(otherwise && { otherwise }),
   kind: 'conditional',
   why: t`it depends on a condition that a person must judge`,
 });
@@ -82,7 +84,20 @@ export function runbookInstructionsOf(
     all.set(block, parsed);
     last = parsed;
   }
-  return [...all.values()].flatMap(instructionsIn);
+  return withOnlyCommandAsStep([...all.values()].flatMap(instructionsIn));
+}
+
+/**
+ * The condition of a runbook's only remedy describes the fault, and chooses between no alternatives. So that command becomes a
+ * step. Its drafted rule asks, and whoever approves judges the condition.
+ */
+function withOnlyCommandAsStep(all: readonly RunbookInstruction[]): RunbookInstruction[] {
+  const remedies = all.filter(({ kind }) => ['action', 'declarable', 'open', 'manual', 'conditional'].includes(kind));
+  return all.map((one) => {
+    if (remedies.length !== 1 || one.kind !== 'conditional' || one.otherwise === undefined) return one;
+    const { line, source, context, headings } = one;
+    return { ...one.otherwise, line, source, context, headings };
+  });
 }
 
 /**
@@ -201,7 +216,8 @@ function readCommand(
       { kind: 'manual', why: t`a pipe cannot become a fixed argument list; put it in a script in the container` },
     ];
   const dependsOnShell = isScripted || followsCheck || after === '||' || after === '|';
-  if (dependsOnShell || isConditional(parsed) || analyzeRunbookProse(comment).isConditional) return [conditional()];
+  const hasCondition = isConditional(parsed) || analyzeRunbookProse(comment).isConditional;
+  if (dependsOnShell || (hasCondition && translation?.kind !== 'declarable')) return [conditional()];
   if (translation === null) return [{ kind: 'open' }];
   if (translation.kind === 'unsupported') return [{ kind: 'manual', why: translation.why }];
   const texts = [...parsed.ancestors, parsed].map(({ block }) => block.text.replace(source, '').replaceAll('`', ''));
@@ -215,7 +231,8 @@ function readCommand(
     translation.kind === 'declarable'
       ? translation.commands.map(declarable)
       : translation.actions.map((action): Classification => ({ kind: 'action', action }));
-  return [...checkSteps.map(declarable), ...own];
+  const steps = [...checkSteps.map(declarable), ...own];
+  return hasCondition ? [conditional(steps.length === 1 ? steps[0] : undefined)] : steps;
 }
 
 /** Classifies the prose of a runbook block, ignoring its commands. Returns null if the prose adds no instruction. */

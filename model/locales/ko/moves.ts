@@ -13,8 +13,8 @@ export const moveTexts = {
   '{1} depends on {0}, whose work is not measured': '{1}이(가) 작업이 측정되지 않는 {0}에 의존함',
   'an operator did this in {0} on {1}, and the same symptoms ended; successes so far: {2}':
     '운영자가 {1}에 {0}에서 이 조치를 한 뒤 같은 증상이 끝남; 지금까지 성공 {2}회',
-  'to adopt it as a playbook with its policy rule: homeostat playbook new --from {0}':
-    '플레이북과 정책 규칙으로 채택하려면: homeostat playbook new --from {0}',
+  'to adopt it as a playbook with its policy rule: homeostat keep {0}':
+    '플레이북과 정책 규칙으로 채택하려면: homeostat keep {0}',
   'the twin does not model this fault': '트윈이 이 장애를 모델링하지 않음',
   'a guess: {0}': '추측: {0}',
   'the likelier suspect is tried first': '더 유력한 후보부터 시도함',

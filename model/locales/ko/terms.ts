@@ -141,6 +141,7 @@ export const terms: Readonly<Record<string, string>> = {
   removed: '삭제됨',
   accepted: '수용됨',
   looked: '내부 조회',
+  'keep-asked': '복구 보관 요청',
   'command-accepted': '명령 수락',
   'command-withdrawn': '명령 철회',
   'setting-accepted': '설정 수락',

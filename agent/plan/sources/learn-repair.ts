@@ -1,6 +1,8 @@
+import { isCustomAction } from '../../../model/actions.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
-import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
+import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { ManualRepair } from '../../../model/plans/moves.ts';
 import { aftermathMs } from '../../analyze/diagnose/rank-changes.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
@@ -11,16 +13,21 @@ import {
   withAllCallees,
   withAllCallers,
 } from '../../analyze/services/service-graph.ts';
+import { lastDecision } from '../../knowledge/blocks.ts';
 import { isObserved, isResponseTo } from '../../knowledge/incident-attempts.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
-import type { Topology } from '../../monitor/topology.ts';
+import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { conditionFacts, type PlaybookConditionFacts } from '../conditions/condition-facts.ts';
+import { choiceOf } from '../menu/choices.ts';
 import { type Fault, faultOf } from '../moves/fault.ts';
 import { isCulprit, membersOf, workloadsBehind } from '../moves/workload-facts.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { IncidentPlanning, RepairWatch, WorkloadSize } from '../planner-state.ts';
 import { limitOf } from '../playbooks/limited-container.ts';
+import { changesUndoneBy } from './draft-choice.ts';
 import { editOf, signatureOf } from './precedents.ts';
+
+/* Learns the move that ended an incident, whether an operator made it or the model chose it. */
 
 const watchEveryMs = 5_000;
 const keysMax = 50;
@@ -96,16 +103,69 @@ interface Ended {
   readonly acted: readonly Decision[];
 }
 
-/**
- * The one change before a recovery, if it was not the agent's. Several teach nothing. One without an edge to the fault
- * counts only if nothing else changed, and the harm ended as soon as the rates could show it.
- */
+/** The record of the move that ended an incident; null if there is nothing to learn. */
 export function repairToLearn(
   agent: AgentStateForPlanner,
   incident: Incident,
   watch: RepairWatch,
   nowMs: number,
 ): ManualRepair | null {
+  const found = countedMoveOf(agent, incident, watch) ?? moveByHandOf(agent, incident, watch, nowMs);
+  if (found === null) return null;
+  const seenBefore = (keys: ReadonlyMap<string, number>) =>
+    [...keys].flatMap(([key, atMs]) => (atMs <= found.changedAtMs ? key : []));
+  const signature = { symptoms: seenBefore(watch.symptoms), causes: seenBefore(watch.causes) };
+  return { type: 'repair', incidentId: incident.id, atMs: nowMs, ...found, ...signature };
+}
+
+type FoundMove = Pick<ManualRepair, 'changedAtMs' | 'move' | 'isModelsChoice'>;
+
+/** The general move with which the model ended an incident, if counted work has confirmed that. It then needs no model again. */
+function countedMoveOf(
+  { knowledge, monitor }: AgentStateForPlanner,
+  incident: Incident,
+  watch: RepairWatch,
+): FoundMove | null {
+  const decision = lastDecision(knowledge, incident);
+  if (decision === null || chooserOf(decision.plan) !== 'model-move' || monitor.inventory === null) return null;
+  const { plan, outcome, intendedAtMs } = decision;
+  const move = moveOf(plan, topologyOf(monitor.inventory));
+  if (outcome?.result !== 'succeeded' || outcome.verifiedBy !== 'work' || move === null) return null;
+  const [changedAtMs = plan.atMs] = intendedAtMs.values();
+  // An agent that was restarted since then has not seen whether the recovery followed promptly.
+  return watch.sinceMs > changedAtMs ? null : { changedAtMs, move, isModelsChoice: true };
+}
+
+/** Another replica may fail the next time, so a restart is remembered for the whole workload. */
+function moveOf(plan: Plan, topology: Topology): ManualRepair['move'] | null {
+  const { action: kind, target, value } = choiceOf(plan, topology);
+  if (kind === 'undo') {
+    const [change, ...others] = changesUndoneBy({ topology }, value);
+    return change && others.length === 0 ? { kind, entity: change.entity, edit: editOf(change) } : null;
+  }
+  const [workloadId] = target === null ? [] : servicesBehind(topology, target);
+  if (workloadId === undefined) return null;
+  if (kind === 'restart') return { kind, workloadId };
+  if (kind === 'custom') return customMoveOf(plan, workloadId);
+  return kind === 'scale' || kind === 'cpu' || kind === 'memory' ? { kind, workloadId, to: Number(value) } : null;
+}
+
+/** A printed id or a free value belongs to one occasion, so only a repair with listed values is remembered. */
+function customMoveOf({ steps }: Plan, workloadId: string): ManualRepair['move'] | null {
+  const action = steps.map((step) => step.action).find(isCustomAction);
+  // Other faults have the same symptoms, so only the model may choose a kept repair again.
+  if (action === undefined || action.definition.repair?.keptFrom !== undefined) return null;
+  const { name, definition, params } = action;
+  if (Object.keys(definition.params).length === 0) return { kind: 'custom', workloadId, name };
+  const isListed = Object.values(definition.params).every((one) => 'oneOf' in one || one.default !== undefined);
+  return isListed ? { kind: 'custom', workloadId, name, values: params.values } : null;
+}
+
+/**
+ * The one change before a recovery, if it was not the agent's. Several teach nothing. One without an edge to the fault
+ * counts only if nothing else changed, and the harm ended as soon as the rates could show it.
+ */
+function moveByHandOf(agent: AgentStateForPlanner, incident: Incident, watch: RepairWatch, nowMs: number): FoundMove | null {
   const { monitor, analysis, knowledge } = agent;
   const facts = conditionFacts({ monitor, analysis, holds: [], nowMs });
   const { topology } = facts;
@@ -130,18 +190,7 @@ export function repairToLearn(
   const mayHaveCured = ({ plan, actions, outcome }: Decision) =>
     (plan.incidentId === incident.id || plan.blastRadius.workloads.some((id) => related.has(id))) &&
     (outcome?.result === 'succeeded' || actions.values().some(({ atMs }) => atMs >= last.atMs));
-  if (acted.some(mayHaveCured)) return null;
-  const seenBefore = (keys: ReadonlyMap<string, number>) =>
-    [...keys].flatMap(([key, atMs]) => (atMs <= last.atMs ? key : []));
-  return {
-    type: 'repair',
-    incidentId: incident.id,
-    atMs: nowMs,
-    changedAtMs: last.atMs,
-    move: last.move,
-    symptoms: seenBefore(watch.symptoms),
-    causes: seenBefore(watch.causes),
-  };
+  return acted.some(mayHaveCured) ? null : { changedAtMs: last.atMs, move: last.move };
 }
 
 function interventionsOf(ended: Ended): Intervention[] {
