@@ -18,7 +18,7 @@ export function requireAdmin(session: ReviewSession): void {
   const config = session.config();
   const known = readApiTokenFile(config.stateDir);
   // Where the agent runs elsewhere, there is no token file, and the owner is the one whom `init` has named.
-  const token = known.ok ? findTokenForHumanUser(known.tokens)?.name : known.problem.code === 'TOKENS_MISSING' && 'local';
+  const token = known.ok ? findTokenForHumanUser(known.tokens)?.id : known.problem.code === 'TOKENS_MISSING' && 'local';
   const ids = [...(token ? [`token:${token}`] : []), localPersonId()];
   const policy = loadPolicy(config);
   if (ids.some((id) => roleOfOperator({ id, via: 'cli' }, policy) === 'admin')) return;
