@@ -216,7 +216,8 @@ export interface Inspector {
   settings?(instance: EngineQuerySubject, signal: AbortSignal): Promise<Inspection>;
   /** Only for looks, and for accepted probes, inspections and gauges. The signal bounds the wait for it to start. */
   exec?(instance: ContainerSubject, command: ContainerCommand, signal: AbortSignal): Promise<CommandRun>;
-  setup?(instance: EngineQuerySubject, signal: AbortSignal): Promise<ContainerSetup>;
+  /** @param mentioned paths from its log, which are read too if they are mounted files of settings */
+  setup?(instance: EngineQuerySubject, signal: AbortSignal, mentioned?: readonly string[]): Promise<ContainerSetup>;
   /** False where `exec` is known to be forbidden. */
   mayExec?(instance: EngineQuerySubject): boolean;
   metrics?(request: MetricRequest, signal: AbortSignal): Promise<Inspection>;

@@ -272,6 +272,8 @@ export interface FleetStateSource {
 export interface LanguageModelRequest {
   readonly system: string;
   readonly user: string;
+  /** Ever shorter forms of `user`, for a model whose context does not hold it. */
+  readonly shorterUsers?: readonly string[];
   /** JSON Schema of the only acceptable reply. */
   readonly replySchema: Readonly<Record<string, unknown>>;
   readonly timeoutMs: number;

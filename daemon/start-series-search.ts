@@ -15,10 +15,13 @@ import { configuredIntegrations, type IntegrationPorts, integrationEnvironmentOf
 import { type LogReaders, PastLogs } from './past-logs.ts';
 import { createIntegrationIdPrefixer } from './prefix-ids.ts';
 import { SeriesSearch, type SeriesSearchers } from './series-search.ts';
+import { SetupReader, type SetupReaders } from './setup-reader.ts';
 import { runWithTimeout } from './with-timeout.ts';
 
 const intervalMs = 5_000;
+const setupIntervalMs = 1_000;
 const queryTimeoutMs = 10_000;
+const setupTimeoutMs = 30_000;
 /** An incident for a fault that is older than the agent opens within this time after its start. */
 const lateWithinMs = 10 * minuteMs;
 const lateIncidentsMax = 3;
@@ -30,7 +33,8 @@ interface RunningSeriesSearch extends Disposable {
 }
 
 /**
- * Reads what the briefs of open incidents need: the series that moved, and after a late start the earlier logs.
+ * Reads what the briefs of open incidents need: the series that moved, the workloads' setups, and after a late start the
+ * earlier logs.
  * @param acting the agent's state; null while this process is not active
  */
 export function startSeriesSearch(
@@ -51,6 +55,14 @@ export function startSeriesSearch(
     await readPastLogs(agent, pastLogs, clock.nowMs());
     await search.searchNext(agent, clock.nowMs());
   });
+  const setups = new SetupReader(setupReadersOf(options.config, options.integrations, ports), ports.clock, (setup) =>
+    emitters.get(setup.source)?.([setup]),
+  );
+  // A slow metrics server must not delay the files.
+  const setupTask = startRepeatingTask({ clock, timer, intervalMs: setupIntervalMs }, async () => {
+    const agent = emitters.size > 0 ? acting() : null;
+    if (agent !== null) await setups.readDue(agent);
+  });
   const watched = (inner: Collector): Collector => ({
     ...inner,
     start(emit, report) {
@@ -65,7 +77,10 @@ export function startSeriesSearch(
   return {
     of: (id, reader) => search.foundFor(id, reader),
     watch: (parts) => ({ ...parts, collectors: parts.collectors.map(watched) }),
-    [Symbol.dispose]: () => task.end(),
+    [Symbol.dispose]() {
+      task.end();
+      setupTask.end();
+    },
   };
 }
 
@@ -103,6 +118,23 @@ function logReadersOf(config: Config, kinds: readonly Integration[], ports: Inte
       if (!ports.calls.take(requestsIn.read)) throw new Error(callBudgetUsedUpMessage());
       return runWithTimeout(ports, queryTimeoutMs, (signal) =>
         logs(prefixer?.questioned(instance) ?? instance, fromMs, signal),
+      );
+    };
+    return [[entry.name, read] as const];
+  });
+  return new Map(readers);
+}
+
+function setupReadersOf(config: Config, kinds: readonly Integration[], ports: IntegrationPorts): SetupReaders {
+  if (!config.llm?.writesRepairs) return new Map();
+  const readers = configuredIntegrations(config, kinds).flatMap(({ entry, integration }) => {
+    const { setup } = integration.inspector?.(entry.settings, integrationEnvironmentOf(config)) ?? {};
+    if (setup === undefined || entry.scope?.entities) return [];
+    const prefixer = entry.isNamed ? createIntegrationIdPrefixer(entry.name, integration.owns) : null;
+    const read = async (instance: EngineQuerySubject, mentioned: readonly string[]) => {
+      if (!ports.calls.take(requestsIn.read)) throw new Error(callBudgetUsedUpMessage());
+      return runWithTimeout(ports, setupTimeoutMs, (signal) =>
+        setup(prefixer?.questioned(instance) ?? instance, signal, mentioned),
       );
     };
     return [[entry.name, read] as const];

@@ -320,6 +320,8 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
       }),
     ),
   }),
+  // Only the agent's own reader reports these, and no recording holds them.
+  setup: () => false,
   event: has({ entity: isEntity, name: oneOf(eventNames), attributes: isObject }),
   span: has({ entity: isEntity, durationMs: isNumber, calls: orNull(isEntity) }),
   disk: has({ entity: isEntity, device: isText, serial: isId, hour: isNumber, raw: isObject }),

@@ -2,6 +2,7 @@ import type { ExternalAlert, ExternalSilence } from './alerts/external-alert.ts'
 import type { ReportedChange } from './changes/reported-change.ts';
 import type { EntityRef } from './entity.ts';
 import type { InventoryPart } from './inventory.ts';
+import type { WorkloadSetup } from './investigation/container-setup.ts';
 import type { SeriesDeviation } from './investigation/inspection.ts';
 import type { LookName, LookResult } from './investigation/look.ts';
 import type { RequestLine } from './logs/access-line.ts';
@@ -272,6 +273,13 @@ export interface DeviationsObservation extends ObservationBase {
   readonly found: readonly SeriesDeviation[];
 }
 
+/** How a workload's containers are set up. It is read only under `llm.writesRepairs`, and only the brief shows it. */
+export interface SetupObservation extends ObservationBase, WorkloadSetup {
+  readonly kind: 'setup';
+  /** A workload. Its id is the agent's. */
+  readonly entity: EntityRef;
+}
+
 /** A login, a privilege change or another input of security detection. */
 export interface SecurityObservation extends ObservationBase {
   readonly kind: 'security';
@@ -324,6 +332,7 @@ export type Observation =
   | LookObservation
   | CommandObservation
   | DeviationsObservation
+  | SetupObservation
   | SecurityObservation
   | InventoryObservation
   | ExternalReport;

@@ -64,7 +64,7 @@ export function ingestObservations(
 
 /** Samples and snapshots are noted where they are stored. What the agent asks for does not show that a collector works. */
 const isNoSignOfCollection = ({ kind }: Observation): boolean =>
-  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'command' || kind === 'deviations';
+  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'command' || kind === 'deviations' || kind === 'setup';
 
 function storeObservation(
   monitor: Monitor,
@@ -103,6 +103,9 @@ function storeObservation(
       break;
     case 'deviations':
       monitor.deviations.set(entityKey(observation.entity), observation);
+      break;
+    case 'setup':
+      monitor.setups.add(observation);
       break;
     case 'disk':
       monitor.disks.set(observation.serial, { ...observation, trust });
@@ -208,7 +211,7 @@ function rejectionReasonFor(
   if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo' || kind === 'deviations')
     return trust === 'queried' ? null : 'known-better';
   if (kind === 'command') return trust === 'queried' ? null : 'known-better';
-  if (kind === 'event' || kind === 'activity' || kind === 'look') return 'known-better';
+  if (kind === 'event' || kind === 'activity' || kind === 'look' || kind === 'setup') return 'known-better';
   if (observedAtMs > nowMs + clockSkewMsMax) return 'ahead-of-time';
   if (kind !== 'metric') return null;
   if (

@@ -42,6 +42,7 @@ import { WorkHistory } from './slis/work-history.ts';
 import type { SloEventHistory } from './slo-events.ts';
 import { buildSourceIngestionFilters, type SourceIngestionFilters, type SourceStates } from './sources.ts';
 import { UserCauses } from './user-causes.ts';
+import { WorkloadSetups } from './workload-setups.ts';
 
 export interface MonitorOptions {
   readonly clusterId: ClusterId;
@@ -147,6 +148,7 @@ export interface Monitor extends TelemetryStore {
   readonly commands: Map<string, CommandResults>;
   /** The last search of each workload's series. It is shown in the brief and decides nothing. */
   readonly deviations: Map<EntityKey, DeviationsObservation>;
+  readonly setups: WorkloadSetups;
   readonly logHistory: LogHistory;
   /** Readings of resources in the order of their arrival, until the analysis consumes them. */
   readonly resources: { readonly reading: ResourceReading; readonly isQueried: boolean }[];
@@ -224,6 +226,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     looks: new RecentLooks(),
     commands: new Map(),
     deviations: new Map(),
+    setups: new WorkloadSetups(),
     logHistory: new LogHistory(),
     resources: [],
     security: [],

@@ -43,6 +43,7 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
     case 'look':
     case 'command':
     case 'deviations':
+    case 'setup':
     case 'slo':
       return observation;
     default:

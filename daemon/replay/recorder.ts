@@ -54,7 +54,8 @@ export class Recorder {
       start: (emit, report) =>
         collector.start((observations) => {
           emit(observations);
-          this.add({ source: collector.name, observations });
+          // A recording is passed on to other people, so it holds no configuration files.
+          if (observations[0]?.kind !== 'setup') this.add({ source: collector.name, observations });
         }, report),
     };
   }

@@ -94,7 +94,7 @@ export function dockerClusterReader(
     history: containerHistory(),
     removed: new RemovedContainers(store),
     lifecycles: new ContainerLifecycles(store && storeSection(store, 'lifecycles'), shutdownGraceMs, revisions),
-    configs: new MountedConfigs(docker, clock, (file) => changeHistory?.recordFile(file)),
+    configs: new MountedConfigs(docker, clock, (read) => changeHistory?.recordFiles(read)),
     layers: new LayerFiles(docker, clock, changeHistory, versions),
     versions,
     addresses: new Map(),

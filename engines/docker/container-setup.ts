@@ -1,17 +1,26 @@
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
-import { type ContainerSetup, generalTools, isHostCapability } from '../../model/investigation/container-setup.ts';
+import {
+  type ConfigFile,
+  type ContainerFacts,
+  type ContainerSetup,
+  generalTools,
+  isHostCapability,
+} from '../../model/investigation/container-setup.ts';
+import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
-import { createLazyDockerClient } from './client.ts';
-import { mountedConfigPaths, mountedConfigPathsOf } from './config-paths.ts';
-import { configFilesIn, hasAllBindSources, readConfigArchive } from './mounted-configs.ts';
+import { createLazyDockerClient, dockerErrorStatus } from './client.ts';
+import { configPlacesOf, sourceOfPath } from './config-paths.ts';
+import { hasAllBindSources } from './mounted-configs.ts';
+import { listOnHost, readMountedFiles } from './mounted-files.ts';
 import { containerSettings } from './queries.ts';
 
-/** Reads a running container through the engine's API alone. */
+/** Reads a container, also a stopped one, without running anything in it. */
 export async function readContainerSetup(
   socketPath: string,
   name: string,
   abortSignal: AbortSignal,
+  mentioned: readonly string[] = [],
 ): Promise<ContainerSetup> {
   const container = (await createLazyDockerClient({ socketPath })()).getContainer(name);
   const { found: settings } = await containerSettings(socketPath, name, abortSignal);
@@ -19,21 +28,24 @@ export async function readContainerSetup(
   const { Privileged, PidMode, CapAdd, Devices } = info.HostConfig;
   const processes = await processesOf(container, abortSignal).catch(() => []);
   const mayRead = hasAllBindSources(info);
-  const paths = mayRead ? new Set([...mountedConfigPaths(info), ...mountedConfigPathsOf(info, processes)]) : [];
-  const files = new Map<string, string>();
-  for (const path of paths) {
-    const archive = await readConfigArchive(container, path, abortSignal).catch(() => Buffer.alloc(0));
-    for (const { name, text } of configFilesIn(archive)) {
-      learnSettingSecrets(name, text);
-      files.set(posix.join(posix.dirname(path), name), text);
+  const files = new Map<string, ConfigFile>();
+  for (const place of mayRead ? configPlacesOf(info, processes, mentioned) : []) {
+    const listing = await listOnHost(info, place);
+    for (const { path, content } of await readMountedFiles(container, place, listing, abortSignal).catch(() => [])) {
+      const text = content.toString();
+      learnSettingSecrets(posix.basename(path), text);
+      files.set(path, { path, text, source: sourceOfPath(info, path).source });
     }
   }
+  // Otherwise the files that were not reached would look as if they had been removed.
+  abortSignal.throwIfAborted();
   const devices: { readonly PathOnHost: string }[] = Devices ?? [];
   return {
     settings,
     processes,
-    files: [...files].map(([path, text]) => ({ path, text })),
-    ...(mayRead && { tools: await toolsOf(container, abortSignal) }),
+    files: [...files.values()],
+    containers: [factsOf(info)],
+    ...(mayRead && { tools: await toolsOf(container, info, abortSignal) }),
     privileges: [
       Privileged ? 'privileged' : [],
       PidMode === 'host' ? 'pid: host' : [],
@@ -52,15 +64,49 @@ async function processesOf(container: Docker.Container, abortSignal: AbortSignal
   return Processes.map(([, uid, ...command]) => `uid ${uid}: ${command.join(' ')}`);
 }
 
-async function toolsOf(container: Docker.Container, abortSignal: AbortSignal): Promise<string[]> {
+function factsOf({ Config, Path, Args, Mounts }: Docker.ContainerInspectInfo): ContainerFacts {
+  return {
+    name: null,
+    image: Config.Image,
+    command: (redactObjectSecrets([Path, ...Args], 'command') as string[]).join(' '),
+    user: Config.User || 'root',
+    mounts: Mounts.map(({ Type, Destination, RW }) => ({ path: Destination, kind: Type, isWritable: RW })).sort((a, b) =>
+      a.path < b.path ? -1 : 1,
+    ),
+    variables: (Config.Env ?? []).map((entry) => {
+      const [name = '', ...value] = entry.split('=');
+      return { name, value: String(redactObjectSecrets(value.join('='), name)) };
+    }),
+  };
+}
+
+/** The search takes up to 33 requests, so its result is kept for the containers of the same image and mounts. */
+const toolsByImage = new Map<string, readonly string[]>();
+const imagesKeptMax = 500;
+
+async function toolsOf(
+  container: Docker.Container,
+  { Image, Mounts }: Docker.ContainerInspectInfo,
+  abortSignal: AbortSignal,
+): Promise<readonly string[]> {
+  const programMounts = Mounts.filter(({ Destination }) => /^\/(usr|bin)\b/.test(Destination));
+  const key = [Image, ...programMounts.map(({ Source, Destination }) => `${Source}:${Destination}`).sort()].join();
+  const known = toolsByImage.get(key);
+  if (known !== undefined) return known;
+  let isCertain = true;
   const exists = (path: string) =>
     container.infoArchive({ path, abortSignal }).then(
       (response) => Boolean(response?.resume?.() ?? true),
-      () => false,
+      (error) => {
+        isCertain &&= dockerErrorStatus(error) === 404;
+        return false;
+      },
     );
   const found: string[] = [];
   for (const tool of generalTools)
     for (const folder of ['/usr/bin', '/bin', '/usr/local/bin'])
       if (!found.includes(tool) && (await exists(`${folder}/${tool}`))) found.push(tool);
+  if (toolsByImage.size >= imagesKeptMax) toolsByImage.clear();
+  if (isCertain && found.length > 0) toolsByImage.set(key, found);
   return found;
 }

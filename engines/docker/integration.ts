@@ -91,8 +91,8 @@ export const dockerIntegration: Integration<typeof settings> = {
   inspector: ({ socketPath }) => ({
     logs: async ({ name }, ...rest) => (await import('./queries.ts')).containerLogSince(socketPath, name, ...rest),
     exec: async (...request) => (await import('./queries.ts')).execInContainer(socketPath, ...request),
-    setup: async ({ name }, signal) =>
-      (await import('./container-setup.ts')).readContainerSetup(socketPath, name, signal),
+    setup: async ({ name }, ...rest) =>
+      (await import('./container-setup.ts')).readContainerSetup(socketPath, name, ...rest),
     settings: async ({ name }, signal) => (await import('./queries.ts')).containerSettings(socketPath, name, signal),
   }),
   async check(given, { clusterId, signal }) {

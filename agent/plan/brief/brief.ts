@@ -11,7 +11,9 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { changesSection } from './changes-section.ts';
 import { commandsSection } from './commands-section.ts';
-import { ago, fitting, listed, span } from './figures.ts';
+import { containersHeading, containersSection } from './containers-section.ts';
+import { ago, fitting, inTurns, listed, span } from './figures.ts';
+import { filesChars, filesHeading, filesSection } from './files-section.ts';
 import { historySection } from './history-section.ts';
 import { insideSection } from './inside-section.ts';
 import { logsSection } from './logs-section.ts';
@@ -40,11 +42,21 @@ export interface BriefRequest {
 /** About 6,000 tokens, since names and numbers take a token for every three characters or so. */
 export const briefCharsMax = 17_000;
 const lineCharsMax = 900;
-/** For the headings, and the lines that say what was left out. */
-const headingsChars = 900;
+/** The sizes of the forms for a model with a small context. Whatever the size, the opening and the menu stay whole. */
+const shorterChars = [13_000, 10_000, 7_500, 6_000, 4_800, 3_800, 3_000];
+/** For the line that says what a section has left out. */
+const leftOutChars = 45;
 
-/** `chars` is a section's budget. If all are full and the menu is long, each budget shrinks by the same share. */
-const sections = [
+interface Section {
+  readonly heading: string;
+  /** Its budget. If the sections together need more than there is, each budget shrinks by the same share. */
+  readonly chars: number;
+  readonly write: (scope: BriefScope) => Fact[];
+  /** Stands in for its facts if it has none. With null, the section is then left out. */
+  readonly empty: string | null;
+}
+
+const sections: readonly Section[] = [
   { heading: 'WORK', chars: 2_600, write: workSection, empty: 'Nothing is known.' },
   {
     heading: 'WORKLOADS (memory and limits are per replica, the rest is for all replicas; m is millicores)',
@@ -67,46 +79,88 @@ const sections = [
     empty: null,
   },
   { heading: 'INSIDE THE REPLICAS', chars: 1_700, write: insideSection, empty: 'No inspection is available.' },
-  { heading: 'HISTORY', chars: 1_500, write: historySection, empty: 'Nothing has been tried.' },
-] as const;
+  { heading: containersHeading, chars: 2_400, write: containersSection, empty: null },
+  { heading: filesHeading, chars: filesChars, write: filesSection, empty: null },
+  { heading: 'HISTORY', chars: 4_000, write: historySection, empty: 'Nothing has been tried.' },
+];
 
 /**
  * The summary of one application from which a person or a language model names the cause of a fault and chooses a repair.
  * It states what was measured, and not what the rules suspect. It is always in English.
  */
 export function briefOf(agent: BriefSources, request: BriefRequest): Brief {
+  const { text, menu } = write(agent, request, []);
+  return { text, menu };
+}
+
+/** The brief, and ever shorter forms of it. They have the same menu, and each line keeps its number. */
+export const briefFormsOf = (agent: BriefSources, request: BriefRequest): BriefForms =>
+  write(agent, request, shorterChars);
+
+export type BriefForms = Brief & { readonly shorter: readonly string[] };
+
+function write(agent: BriefSources, request: BriefRequest, sizes: readonly number[]): BriefForms {
   const inventory = agent.monitor.observedInventory;
-  if (inventory === null) return { text: 'The agent has no inventory of the cluster yet.\n', menu: [] };
+  if (inventory === null) return { text: 'The agent has no inventory of the cluster yet.\n', menu: [], shorter: [] };
   return inLanguage('en', () =>
-    inTimeZone('UTC', () => write(scopeOf(agent, topologyOf(inventory), request), request.menu)),
+    inTimeZone('UTC', () => writeForms(scopeOf(agent, topologyOf(inventory), request), request.menu, sizes)),
   );
 }
 
-function write(scope: BriefScope, entries: readonly MenuEntry[]): Brief {
+function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: readonly number[]): BriefForms {
   if (scope.workloadIds.length === 0 && !(scope.incident && scope.mayRead(scope.incident.entity)))
-    return { text: 'There is no workload that you may read.\n', menu: [] };
+    return { text: 'There is no workload that you may read.\n', menu: [], shorter: [] };
   const opening = openingOf(scope);
-  const { lines: menuLines, menu } = menuSection(scope, entries);
-  const room = briefCharsMax - headingsChars - charsOf(opening) - charsOf(menuLines);
-  const written = sections.map((section) => {
-    const facts = section.write(scope).map((fact) => ({ ...fact, text: safeLine(fact.text) }));
-    return { ...section, facts, wanted: Math.min(section.chars, sum(facts.map(charsOfFact))) };
-  });
-  const share = shareOfBudgets(written, room);
-  let number = 0;
-  const shown = written.filter(({ facts, empty }) => facts.length > 0 || empty !== null);
-  const parts = shown.map(({ heading, facts, empty, chars }) => {
-    const kept = fitting(facts, share * chars, charsOfFact).sort((a, b) => (a.place ?? 0) - (b.place ?? 0));
-    const leftOut = facts.length - kept.length;
-    return [
-      heading,
-      ...kept.map(({ text }) => `[${++number}] ${text}`),
-      ...(facts.length === 0 && empty ? [empty] : []),
-      ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
-    ];
-  });
-  const all = [opening, ...parts, ...(menuLines.length > 0 ? [[menuHeading, ...menuLines]] : [])];
-  return { text: `${all.map((lines) => lines.join('\n')).join('\n\n')}\n`, menu };
+  const { lines, menu } = menuSection(scope, entries);
+  const closing = lines.length > 0 ? [menuHeading, ...lines] : [];
+  const written = sections
+    .map((section) => ({ ...section, facts: section.write(scope).map((one) => ({ ...one, text: safeLine(one.text) })) }))
+    .filter(({ facts, empty }) => facts.length > 0 || empty !== null);
+  const frameChars = charsOf([...opening, ...closing, ...written.map(({ heading }) => heading)]);
+  const roomIn = (charsMax: number) => Math.max(0, charsMax - frameChars - written.length * leftOutChars);
+  const share = shareOfBudgets(
+    written.map(({ chars, facts }) => ({ chars, wanted: Math.min(chars, sum(facts.map(charsOfFact))) })),
+    roomIn(briefCharsMax),
+  );
+  const kept = written.map(({ facts, chars }) => fitting(facts, share * chars, charsOfFact));
+  const inPlace = kept.flatMap((facts) => facts.toSorted((a, b) => (a.place ?? 0) - (b.place ?? 0)));
+  const whole = kept.map((facts) => facts.map((fact) => ({ ...fact, number: 1 + inPlace.indexOf(fact) })));
+  const textOf = (shown: readonly (readonly NumberedFact[])[]) => {
+    const parts = [opening, ...written.map((section, index) => linesOf(section, shown[index] ?? [])), closing];
+    return `${parts.flatMap((part) => (part.length > 0 ? part.join('\n') : [])).join('\n\n')}\n`;
+  };
+  const text = textOf(whole);
+  const shorter = sizes.filter((size) => size < text.length).map((size) => textOf(shortened(whole, roomIn(size))));
+  return { text, menu, shorter };
+}
+
+type NumberedFact = Fact & { readonly number: number };
+
+function linesOf(section: Section & { readonly facts: readonly Fact[] }, shown: readonly NumberedFact[]): string[] {
+  const { heading, facts, empty } = section;
+  const leftOut = facts.length - shown.length;
+  if (shown.length === 0 && empty === null) return [];
+  return [
+    heading,
+    ...shown.toSorted((a, b) => a.number - b.number).flatMap((one) => [`[${one.number}] ${one.text}`, ...(one.block ?? [])]),
+    ...(facts.length === 0 && empty ? [empty] : []),
+    ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
+  ];
+}
+
+/** In little room, a share of each budget would hold no line at all, so the sections take turns. */
+function shortened(whole: readonly (readonly NumberedFact[])[], room: number): NumberedFact[][] {
+  const kept = whole.map((): NumberedFact[] => []);
+  let left = room;
+  for (const { fact, section, turn } of inTurns(
+    whole.map((facts, section) => facts.map((fact, turn) => ({ fact, section, turn }))),
+  )) {
+    const short = { ...fact, block: fact.shortBlock ?? [] };
+    if (kept[section]?.length !== turn || charsOfFact(short) > left) continue;
+    left -= charsOfFact(short);
+    kept[section].push(short);
+  }
+  return kept;
 }
 
 /** The share of its budget that each section may use. One that needs less keeps all its lines, and leaves the rest to the others. */
@@ -118,7 +172,7 @@ function shareOfBudgets(all: readonly { readonly chars: number; readonly wanted:
 }
 
 const charsOf = (lines: readonly string[]): number => sum(lines.map(({ length }) => length + 1));
-const charsOfFact = ({ text }: Fact): number => text.length + '[100] \n'.length;
+const charsOfFact = ({ text, block = [] }: Fact): number => text.length + '[100] \n'.length + charsOf(block);
 
 /** The ids of entities are not quoted one by one, but come from the cluster too. */
 function safeLine(text: string): string {

@@ -72,6 +72,8 @@ function describeChange(scope: BriefScope, change: RecordedChange, reading: SliR
   const author = isOwn ? ' by this agent' : by === null ? '' : ` by ${scope.quote(by, 40)}`;
   const name = entity.kind === 'workload' ? entity.id : scope.quote(formatEngineObjectRef(object), 90);
   const loadedAtMs = entity.kind === 'workload' ? undefined : change.loads[0]?.atMs;
+  // The reason would say that the agent writes no files, although a written repair can edit this one.
+  const mayBeEdited = object.kind === 'File' && !deploy && scope.agent.options.advice?.writesRepairs;
   const parts = [
     `${name} ${verb}${author} (change ${id})${fields.length > 0 ? `: ${listed(fields, fieldsMax, '; ')}` : ''}`,
     deploy && `Part of ${scope.quote(deploy.name, 60)}`,
@@ -80,7 +82,7 @@ function describeChange(scope: BriefScope, change: RecordedChange, reading: SliR
     traits.includes('takes-back') && 'It takes back an earlier change',
     protection && `It is a protection: ${scope.quote(protection, 100)}`,
     ended && `NO LONGER IN EFFECT: ${ended.how === 'taken-back' ? 'undone' : 'overwritten'} ${ago(scope, ended.atMs)}`,
-    !ended && whyNot && `The agent cannot undo it: ${scope.quote(whyNot, 100)}`,
+    !ended && whyNot && (mayBeEdited ? 'The menu has no undo for it' : `The agent cannot undo it: ${scope.quote(whyNot, 100)}`),
     workAfter(scope, loadedAtMs ?? change.atMs, ended?.atMs, reading),
   ];
   return parts.filter(Boolean).join('. ');

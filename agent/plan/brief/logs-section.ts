@@ -85,7 +85,7 @@ function periodsOf(scope: BriefScope, workloadId: string, log: WorkloadLog): Log
   };
 }
 
-function looksLikeError(text: string): boolean {
+export function looksLikeError(text: string): boolean {
   const request = parseAccessLine(text);
   if (request !== undefined) return request.status >= 400;
   return lineKindOf(text) === 'error' || (logLevelOf(text) === null && failureWords.test(text));

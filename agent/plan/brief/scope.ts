@@ -24,4 +24,8 @@ export interface Fact {
   readonly text: string;
   /** The facts that are kept are shown in this order, the lowest first; otherwise as they were listed. */
   readonly place?: number;
+  /** Lines that follow it as they are, without a number. They have been made safe to show. */
+  readonly block?: readonly string[];
+  /** Takes the place of `block` in the shorter forms of a brief. */
+  readonly shortBlock?: readonly string[];
 }

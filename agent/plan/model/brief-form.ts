@@ -1,9 +1,9 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
-import type { Brief, BriefQuestion } from '../../../model/plans/brief.ts';
+import type { BriefQuestion } from '../../../model/plans/brief.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
-import { briefOf } from '../brief/brief.ts';
+import { type BriefForms, briefFormsOf } from '../brief/brief.ts';
 import { workloadsOfBrief } from '../brief/workloads-of-brief.ts';
 import { menuOf } from '../menu/menu.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
@@ -35,7 +35,7 @@ export function briefForm(
   const { mayRead } = readerOfTeams(inventory, teamsOfIncident(agent.knowledge, inventory, incident));
   const workloadIds = workloadsOfBrief(agent, incident, nowMs, mayRead);
   const menu = menuOf(situation, workloadIds);
-  const brief = briefOf(agent, { incident, workloadIds, menu, mayRead, mayInspect: true, nowMs });
+  const brief = briefFormsOf(agent, { incident, workloadIds, menu, mayRead, mayInspect: true, nowMs });
   const replicasOf = (id: string): EntityRef[] =>
     instancesOfWorkload.get(id)?.map((instance) => ({ kind: 'instance', id: instance.id })) ?? [];
   const subjects = [
@@ -81,7 +81,7 @@ export function briefForm(
 }
 
 /** The prompt and the reply's schema grow only by what this menu needs. */
-function requestOf(options: LlmOptions, brief: Brief, question: BriefQuestion): DraftForm['request'] {
+function requestOf(options: LlmOptions, brief: BriefForms, question: BriefQuestion): DraftForm['request'] {
   const mayObject = brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
   const additions = [
     ...(mayObject ? [{ prompt: 'objection', field: 'risk' } as const] : []),
@@ -90,6 +90,7 @@ function requestOf(options: LlmOptions, brief: Brief, question: BriefQuestion): 
   return {
     system: systemPromptOf(options, 'plan') + additions.map(({ prompt }) => systemPromptOf(options, prompt)).join(''),
     user: brief.text,
+    shorterUsers: brief.shorter,
     replySchema: briefReplySchema(question, [...replyFields, ...additions.map(({ field }) => field)]),
     timeoutMs: options.planTimeoutMs ?? defaultPlanTimeoutMs,
     maxCompletionTokens: briefReplyTokensMax,

@@ -9,9 +9,10 @@ import { hourMs, secondMs } from '../../../model/time.ts';
 import { changeHistoryLimits, setIdFor } from '../../shared/change-sets.ts';
 import { asReplica } from '../clone.ts';
 import { containerInstanceIdOf, containerWorkloadIdOf, lastingNameOf, writingActionOf } from '../container.ts';
-import type { MountedFileRead } from '../mounted-configs.ts';
+import type { MountedPlaceRead } from '../mounted-configs.ts';
 import { hostsOf } from '../replace/peers.ts';
 import { composeStepOf, type SeenContainer, setIdOfRun } from './compose-runs.ts';
+import { compareFiles, FileWriters } from './file-edits.ts';
 import { OwnWrites } from './own-writes.ts';
 import {
   agentAuthor,
@@ -43,7 +44,7 @@ interface KnownWorkload {
   /** A count that has not lasted long enough yet. */
   pending?: { readonly count: number; readonly sinceMs: number } | undefined;
   /** The digests of its mounted files, by their paths on the host. */
-  files: Record<string, string>;
+  files: Readonly<Record<string, string>>;
   /** The digests of the files that Compose copied into it, by their paths there. */
   copies?: Readonly<Record<string, string>>;
 }
@@ -69,6 +70,7 @@ export class DockerChangeHistory {
   #entries: readonly RecordedDockerChange[] = [];
   #host: HostSize = { cpuCores: 0, memoryBytes: 0 };
   readonly #ownWrites = new OwnWrites();
+  readonly #fileWriters = new FileWriters();
   /** Whether a recent history was stored; null until the store is read. */
   #wasStored: boolean | null = null;
   #saved: { readonly atMs: number; readonly entries: unknown } | null = null;
@@ -160,18 +162,37 @@ export class DockerChangeHistory {
     this.#save(nowMs);
   }
 
-  /** Records a mounted file that differs from when the workload last started. */
-  recordFile({ container, source, digest, writtenAtMs, startedAtMs }: MountedFileRead): void {
+  /** Says that the agent is about to give a mounted file this content, so that the edit is recorded as its own. */
+  noteOwnFile(content: Buffer | string, nowMs: number): void {
+    this.#fileWriters.noteOwn(content, nowMs);
+  }
+
+  /** Records the mounted files that have been edited, added or removed, and the first start after each such change. */
+  recordFiles(read: MountedPlaceRead): void {
+    const { container, startedAtMs, nowMs } = read;
     const workloadId = containerWorkloadIdOf(container);
-    const files = this.#workloads.get(workloadId)?.files ?? {};
-    const before = files[source];
-    files[source] = digest;
-    this.#hasChanged ||= before !== digest;
-    if (before === undefined || before === digest) return;
-    // A file that was copied or moved into place may have a much older time.
-    const isPlausible = writtenAtMs <= startedAtMs && startedAtMs - writtenAtMs < changeHistoryLimits.ageMs - hourMs;
-    const atMs = isPlausible ? writtenAtMs : startedAtMs;
-    this.#addFile({ workloadId, atMs, by: null }, { path: source, before, after: digest }, startedAtMs);
+    const known = this.#workloads.get(workloadId);
+    if (known === undefined) return;
+    const { digests, edits } = compareFiles(known.files, read);
+    this.#hasChanged ||= !isDeepStrictEqual(known.files, digests);
+    known.files = digests;
+    for (const { source: path, before, digest: after, contentDigest, writtenAtMs, verb } of edits) {
+      const last = this.#entries.find((entry) => entry.kind === 'file' && entry.object.name === path);
+      // The workloads that share a file share its change.
+      if (last?.digestAfter === after && last.workloadId !== workloadId && !last.guestIds?.includes(workloadId)) {
+        this.#amend(last.id, { guestIds: [...(last.guestIds ?? []), workloadId] });
+      } else if (!this.#fileWriters.isRewritten(path, after, nowMs)) {
+        const isRecent = nowMs - writtenAtMs < changeHistoryLimits.ageMs - hourMs;
+        const atMs = Math.max(isRecent ? writtenAtMs : nowMs, (last?.atMs ?? 0) + 1);
+        const by = this.#fileWriters.takeOwn(contentDigest, nowMs) ? agentAuthor : null;
+        this.#addFile({ workloadId, atMs, by, verb, digestAfter: after }, { path, before, after });
+      }
+    }
+    for (const { id, object, digestAfter, atMs, ended, loads = [] } of this.#entries) {
+      const isLoaded = digestAfter !== undefined && digestAfter === digests[object.name] && startedAtMs >= atMs;
+      if (isLoaded && !ended && loads.every((load) => load.workloadId !== workloadId))
+        this.#amend(id, { loads: [...loads, { workloadId, atMs: startedAtMs }] });
+    }
   }
 
   /** The paths of the files that Compose copied into a workload's containers. A replacement carries them over. */
@@ -185,30 +206,32 @@ export class DockerChangeHistory {
     const known = this.#workloads.get(workloadId);
     if (known === undefined || isDeepStrictEqual(known.copies, copies)) return;
     const atMs = Math.min(nowMs, Date.parse(container.Created));
-    const change = { workloadId, atMs, by: composeAuthor, step: composeStepOf(container, nowMs) };
+    const loads = [{ workloadId, atMs }];
+    const change = { workloadId, atMs, loads, by: composeAuthor, step: composeStepOf(container, nowMs) };
     for (const [path, after] of Object.entries(copies)) {
       const before = known.copies?.[path] ?? after;
-      if (before !== after && !writingActionOf(container)) this.#addFile(change, { path, before, after }, atMs);
+      if (before !== after && !writingActionOf(container)) this.#addFile(change, { path, before, after });
     }
     known.copies = copies;
     this.#hasChanged = true;
   }
 
   #addFile(
-    change: Pick<NewChange, 'workloadId' | 'atMs' | 'by' | 'step'>,
+    change: Pick<NewChange, 'workloadId' | 'atMs' | 'by' | 'step' | 'verb' | 'loads' | 'digestAfter'>,
     { path, before, after }: Readonly<Record<keyof SettingEdit, string>>,
-    loadedAtMs: number,
   ): void {
-    const { workloadId } = change;
-    const earlier = this.#entries.filter((entry) => entry.workloadId === workloadId && entry.object.name === path);
+    // The path of a copied file is the container's, so it names another file in another workload.
+    const earlier = this.#entries.filter(
+      ({ kind, object, workloadId }) =>
+        kind === 'file' && object.name === path && (change.digestAfter !== undefined || workloadId === change.workloadId),
+    );
     for (const { id, ended, digest } of earlier)
       if (ended === undefined)
-        this.#amend(id, { ended: { how: digest === after ? 'taken-back' : 'overwritten', atMs: loadedAtMs } });
+        this.#amend(id, { ended: { how: digest === after ? 'taken-back' : 'overwritten', atMs: change.atMs } });
     this.#add({
       ...{ ...change, kind: 'file', edits: [], earlier: [], digest: before },
       object: { kind: 'File', namespace: null, name: path },
-      takesBack: earlier.some(({ digest }) => digest === after),
-      loads: [{ workloadId, atMs: loadedAtMs }],
+      takesBack: earlier.some(({ digest, takesBack }) => digest === after && !takesBack),
     });
   }
 

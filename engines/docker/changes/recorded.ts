@@ -32,9 +32,11 @@ export interface RecordedDockerChange {
   readonly later?: readonly KeptContainer[];
   /** Of a file, its digest before the change. */
   readonly digest?: string;
+  /** Of a mounted file, its digest after the change. */
+  readonly digestAfter?: string;
   /** Set if a run of Compose made it. */
   readonly step?: ComposeStep | undefined;
-  /** The workloads that share this one's namespaces, and so are replaced with it. */
+  /** The workloads that share this one's namespaces, and so are replaced with it. Of a file, the others that mount it. */
   readonly guestIds?: readonly string[];
   readonly takesBack: boolean;
   readonly loads?: readonly ChangeLoad[];

@@ -5,7 +5,7 @@ import { upstreamDirective } from '../../../model/secrets/names.ts';
 import type { PatchToJudge } from './changed-values.ts';
 import { systemPath } from './config-bounds.ts';
 import { type FileSetting, settingsReaderFor, splitsDirective } from './file-settings.ts';
-import { hunksBetween } from './hunks.ts';
+import { hunksBetween } from '../../../model/collections/hunks.ts';
 import { isCount, problemOfName, problemOfValue, settingProblems, wordsOf } from './setting-bounds.ts';
 
 const problems = {

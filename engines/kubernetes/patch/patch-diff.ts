@@ -6,7 +6,7 @@ import { diffKubeFields, type KubeFieldDifference } from '../history/diff.ts';
 import { fieldMatchesSideOfChange } from '../history/restore.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
-import { type Hunk, hunksBetween, splitLines, withHunks, withoutHunks } from './hunks.ts';
+import { type Hunk, hunksBetween, splitLines, withHunks, withoutHunks } from '../../../model/collections/hunks.ts';
 import { parseKubeField } from './parse-field.ts';
 
 const contentOf = ({ spec, data }: { readonly spec?: object; readonly data?: object }) => ({ spec, data });

@@ -94,16 +94,12 @@ test('what follows a write of the agent is its own', () => {
 
 test('a mounted file that differs at a later start is explained, and not undone', () => {
   const { see, state } = watch([web()]);
-  const read = {
-    container: web(),
-    source: '/srv/nginx.conf',
-    writtenAtMs: startMs + 30_000,
-    startedAtMs: startMs + 600_000,
-  };
-  for (const digest of ['a', 'a', 'b']) state.history.recordFile({ ...read, digest });
+  const file = { source: '/srv/nginx.conf', contentDigest: '', writtenAtMs: startMs + 30_000 };
+  const read = { container: web(), folder: null, startedAtMs: startMs + 600_000, nowMs: startMs + 601_000 };
+  for (const digest of ['a', 'a', 'b']) state.history.recordFiles({ ...read, files: [{ ...file, digest }] });
   expect(see(601, web())).toMatchObject([
     {
-      atMs: read.writtenAtMs,
+      atMs: file.writtenAtMs,
       loads: [{ atMs: read.startedAtMs }],
       whyNot: expect.stringContaining('restore /srv/nginx.conf'),
     },

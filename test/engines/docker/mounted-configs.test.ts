@@ -76,7 +76,7 @@ test('of a conf.d, only small text files of configuration count', async () => {
   ]);
 });
 
-test('secrets, sockets and the unnamed files of a directory are not asked for', () => {
+test('secrets, sockets and the unnamed files of a directory are not among the files that a container uses', () => {
   const paths = [
     '/run/secrets/db.yaml',
     '/root/.docker/config.json',

@@ -4,6 +4,7 @@ import { ingestObservations } from '../../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../../agent/monitor/monitor.ts';
 import { type BriefRequest, briefOf } from '../../../../agent/plan/brief/brief.ts';
 import { workloadsOfBrief } from '../../../../agent/plan/brief/workloads-of-brief.ts';
+import type { LlmOptions } from '../../../../agent/plan/model/options.ts';
 import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
 import type { FieldChange } from '../../../../model/conditions/condition.ts';
 import type { EntityRef } from '../../../../model/entity.ts';
@@ -32,7 +33,7 @@ export class Shop {
   readonly monitor = createMonitor({ clusterId: 'shop' });
   readonly knowledge = createKnowledge();
   readonly analysis = createAnalysis();
-  readonly options: { runbooks?: Runbook[] } = {};
+  readonly options: { runbooks?: Runbook[]; advice?: LlmOptions } = {};
   readonly workloads: Workload[] = [];
   readonly instances: Instance[] = [];
   more: InventoryPart = {};
