@@ -6,6 +6,7 @@ import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Observation, TrustLevel } from '../model/observation.ts';
 import type { PatchPreview, PatchRequest } from '../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
+import type { WrittenStepPreview } from '../model/plans/written-repair.ts';
 import type { OwnModelRecord } from '../model/prediction/own-model.ts';
 import type { AgentRecord, ControlRecord } from '../model/record.ts';
 import type { ClusterSnapshot } from '../model/simulation/cluster-snapshot.ts';
@@ -22,6 +23,7 @@ import type {
   NotificationMessage,
   PagerAcknowledgement,
 } from './ports.ts';
+import type { AddressedWrittenStep } from './preview-written.ts';
 
 /** The result of an action call: the engine's response, or the reason that the agent did not send it. */
 export type ActionCallResult = EngineActionResponse<string | Statement>;
@@ -62,6 +64,7 @@ export type CoreInput =
   | { readonly type: 'rehearsed'; readonly requestId: string; readonly rehearsals: readonly Rehearsal[] }
   | { readonly type: 'preflighted'; readonly key: string; readonly result: PreflightResult }
   | { readonly type: 'patch-previewed'; readonly requestId: string; readonly preview: PatchPreview }
+  | { readonly type: 'written-previewed'; readonly requestId: string; readonly previews: readonly WrittenStepPreview[] }
   | {
       readonly type: 'drafted';
       readonly requestId: string;
@@ -136,6 +139,7 @@ export type CoreRequest =
       readonly patch: PatchRequest;
       readonly integration?: string | undefined;
     }
+  | { readonly type: 'preview-written'; readonly requestId: string; readonly steps: readonly AddressedWrittenStep[] }
   | { readonly type: 'draft'; readonly requestId: string; readonly request: LanguageModelRequest }
   | { readonly type: 'infer'; readonly id: number; readonly model: string; readonly input: readonly number[] }
   | { readonly type: 'notify'; readonly note: AgentNotification }

@@ -80,6 +80,7 @@ import { applyPatchPreviews } from './plan/proposals/patch-proposal.ts';
 import { closeRequestIncidents } from './plan/proposals/request-incident.ts';
 import { trackOpenProposals } from './plan/proposals/track-proposals.ts';
 import { withdrawDuplicates } from './plan/proposals/withdraw-duplicates.ts';
+import { applyWrittenPreviews } from './plan/proposals/written-proposal.ts';
 import { storeTwinAnswer } from './plan/rehearsal/twin-requests.ts';
 import { repeatProposals } from './plan/sources/repeat-repairs.ts';
 import { StepLog } from './step-log.ts';
@@ -160,6 +161,7 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         break;
       case 'drafted':
       case 'patch-previewed':
+      case 'written-previewed':
       case 'command':
       case 'action-answer':
       case 'intent-kept':
@@ -227,6 +229,7 @@ function guardProposals(agent: AgentState, log: StepLog, nowMs: number, inputs: 
   closeRequestIncidents(agent, log, open, nowMs);
   repeatProposals(agent, log, open, nowMs);
   applyPatchPreviews(agent, log, nowMs, inputs);
+  applyWrittenPreviews(agent, nowMs, inputs);
   processProposalQueue(agent, log, nowMs);
   applyDraftDryRuns(agent, log, nowMs);
   processMoveListings(agent, log, nowMs);

@@ -40,6 +40,7 @@ import type {
   Twin,
 } from './ports.ts';
 import { requestPatchPreview } from './preview-patch.ts';
+import { requestWrittenPreviews } from './preview-written.ts';
 import { busyLoopSource, StepLimiter } from './step-limiter.ts';
 
 export interface AgentShellPorts {
@@ -319,6 +320,11 @@ class PortShell implements AgentShell {
       case 'preview-patch':
         requestPatchPreview(ports.actuators, request, (preview) =>
           this.push({ type: 'patch-previewed', requestId: request.requestId, preview }),
+        );
+        return;
+      case 'preview-written':
+        requestWrittenPreviews(ports.actuators, request.steps, (previews) =>
+          this.push({ type: 'written-previewed', requestId: request.requestId, previews }),
         );
         return;
       case 'draft':

@@ -211,5 +211,5 @@ export function loadDiskModel(): FailureModel | undefined {
 /** Loads the LLM prompts that ship with the product. */
 export function loadPrompts(): LlmSystemPrompts {
   const read = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
-  return { plan: read('plan.md'), objection: read('objection.md'), parameters: read('parameters.md') };
+  return { plan: read('plan.md'), objection: read('objection.md'), parameters: read('parameters.md'), writing: read('write-steps.md') };
 }

@@ -1,9 +1,9 @@
 import { redactText } from '../agent/knowledge/redact.ts';
 import type { LlmOptions } from '../agent/plan/model/options.ts';
 import { readBriefReply } from '../agent/plan/model/reply.ts';
+import { displayable } from '../agent/plan/model/words.ts';
 import type { LanguageModel, LanguageModelRequest, LanguageModelResponse } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
-import { displayable } from '../investigate/incidents/report.ts';
 import { createChatLanguageModel } from '../investigate/llm/chat-model.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { stripLlmReasoning } from '../model/investigation/reply-json.ts';

@@ -171,3 +171,19 @@ export function isModelReading({ byIncident }: Pick<Planner, 'byIncident'>, inci
   const askedId = byIncident.get(incidentId)?.turns.ledBy ?? incidentId;
   return byIncident.get(askedId)?.turns.current?.holdsRules === true;
 }
+
+/** Whether a repair that the model writes may be on offer soon, for an incident or for the one that is answered for it. */
+export function isModelWriting({ byIncident }: Pick<Planner, 'byIncident'>, incidentId: IncidentId): boolean {
+  const askedId = byIncident.get(incidentId)?.turns.ledBy ?? incidentId;
+  return byIncident.get(askedId)?.turns.isWriting === true;
+}
+
+/** Whether the planner's own decision for an incident awaits approval, is approved or runs. */
+export function hasOffer(
+  { knowledge, planner }: { readonly knowledge: Knowledge; readonly planner: Planner },
+  { id }: { readonly id: IncidentId },
+): boolean {
+  const decision = currentDecision(knowledge, incidentPlanningOf(planner, id));
+  const state = decision?.approval?.state;
+  return isPending(decision) && (state === 'requested' || state === 'approved' || decision.actions.size > 0);
+}

@@ -1,10 +1,10 @@
 import { type BriefReply, readBriefReply } from '../../agent/plan/model/reply.ts';
+import { displayable } from '../../agent/plan/model/words.ts';
 import type { LanguageModelResponse } from '../../agent/ports.ts';
 import type { InvestigationReport } from '../../model/investigation/investigated-draft.ts';
 import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { BriefQuestion } from '../../model/plans/brief.ts';
-import { displayable } from './report.ts';
 
 /** What operators are shown of the model's reply to a brief. Null if the reply is not valid. */
 export function reportOfBriefReply(

@@ -1,4 +1,4 @@
-import { redactText } from '../../agent/knowledge/redact.ts';
+import { displayable } from '../../agent/plan/model/words.ts';
 import { citationOf, citedFacts } from '../../agent/plan/proposals/investigated-draft-reply.ts';
 import {
   draftCauseCharsMax,
@@ -8,23 +8,9 @@ import {
 } from '../../agent/plan/proposals/investigated-draft-schema.ts';
 import type { InvestigationReport } from '../../model/investigation/investigated-draft.ts';
 import type { ToolFact } from '../../model/investigation/investigation.ts';
-import { sanitizeLlmText } from '../../model/investigation/reply-json.ts';
 import { parsePatchText } from '../../model/patches/parse-patch.ts';
 import { patchFieldsMax } from '../../model/patches/resource-patch.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
-
-/** A log line can make a model repeat a command, and a reader might paste it. */
-const command =
-  /\b(?:(?:kubectl|systemctl|sudo)\s+[\w-]|(?:curl|wget)\s+(?:-|\S*[./[]\w)|rm\s+[-/]|(?:ba)?sh\s+-c|(?:docker|helm)\s+(?:exec|run|rm|compose|install|upgrade|uninstall)\b|homeostat\s+(?:approve|override|resume|release)\b).*?(?=`|\.\s|$)/g;
-/** The address of a service is often the cause itself, and so is its scheme. Written with `[:]`, it is no link. */
-const schemeOfService =
-  /\b([a-z][a-z0-9+]*):\/\/(?=[\w-]+(?:(?:\.[\w-]+)*\.(?:svc|local))?(?::\d+)?\.?(?:[/\s;,'"`)]|$))/gi;
-
-/** The model's text without secrets, links and commands. */
-export function displayable(text: string): string {
-  const plain = sanitizeLlmText(redactText(text.slice(0, 4 * draftCauseCharsMax)).replace(schemeOfService, '$1[:]//'));
-  return plain.replace(command, '[command]').slice(0, draftCauseCharsMax);
-}
 
 /**
  * Reads a reply as a report. What it omits is kept from the earlier report, since a correction often has only the change.

@@ -73,6 +73,9 @@ export interface ModelAdvice {
   readonly namesRisk?: true;
 }
 
+/** What the model may write beyond its choices: an entry as one step of several, a command, a reading command, or a setting. */
+export type StepKind = 'menu' | 'command' | 'read' | 'variable' | 'file';
+
 /** What a reply to a brief is checked against. */
 export interface BriefQuestion {
   readonly incidentId: IncidentId;
@@ -84,4 +87,6 @@ export interface BriefQuestion {
   readonly isPredicted: boolean;
   /** The brief quotes settings and inspections, which not every reader may see. */
   readonly inspects: boolean;
+  /** The kinds of step that the reply may hold; absent if it may only choose. */
+  readonly stepKinds?: readonly StepKind[];
 }

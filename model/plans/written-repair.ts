@@ -117,4 +117,6 @@ export interface WrittenClaims {
   readonly purposes: readonly string[];
   /** Empty if the model names nothing. */
   readonly mayLose: string;
+  /** The cause that the steps are to remove. It may quote logs and settings. */
+  readonly cause?: string;
 }

@@ -6,6 +6,7 @@ import type { Signal } from '../../../model/signal.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
+import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { isForecast } from '../moves/fault.ts';
@@ -31,7 +32,7 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
   const applications = incidents.map((incident) => applicationOfIncident(monitor, incident));
   const results = incidents
     .flatMap(({ decisionIds }) => decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []))
-    .filter(({ plan, actions, outcome }) => outcome !== null && actions.size > 0 && !isPageOnlyPlan(plan))
+    .filter(hasResult)
     .map(({ id }): BriefedFact => ({ kind: 'result', key: id }));
   const changes = (monitor.inventory.recordedChanges ?? [])
     .filter(({ isOwn, traits }) => !isOwn && !traits.includes('cosmetic'))
@@ -47,6 +48,12 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
         : { kind: 'symptom', key: `${stageOf(signal)} ${place}` };
     });
   return [...results, ...changes, ...symptoms];
+}
+
+/** Written steps also have one if a person has rejected them, or if they ended before any could run. */
+function hasResult({ plan, actions, outcome, approval }: Decision): boolean {
+  if (plan.proposal?.written) return outcome !== null || approval?.state === 'rejected';
+  return outcome !== null && actions.size > 0 && !isPageOnlyPlan(plan);
 }
 
 /** How far a workload's fault has come. Each stage is news, because other actions fit it and the guard permits others. */

@@ -1,3 +1,5 @@
+import { defaultPlanTimeoutMs } from './reply.ts';
+
 /** System prompts. Their texts are stored in separate files next to the LLM adapter. */
 export interface LlmSystemPrompts {
   /** For a brief. */
@@ -6,6 +8,8 @@ export interface LlmSystemPrompts {
   readonly objection: string;
   /** Added if an entry has parameters. */
   readonly parameters: string;
+  /** Added under `llm.writesRepairs`. */
+  readonly writing: string;
 }
 
 export type LlmLanguage = 'en' | 'ko';
@@ -23,7 +27,7 @@ export interface LlmOptions {
   readonly investigate?: boolean | 'always';
   /** Whether the model plans from a brief of each incident. */
   readonly plans?: boolean | undefined;
-  /** Whether it may be sent what accepted commands print. */
+  /** Whether it may write commands and settings, and be sent what commands print. */
   readonly writesRepairs?: boolean | undefined;
   /** How long the rules wait for that reply. */
   readonly planTimeoutMs?: number;
@@ -34,3 +38,6 @@ export interface LlmOptions {
 export function systemPromptOf({ prompts, language }: LlmOptions, name: keyof LlmSystemPrompts): string {
   return prompts[name].replaceAll('{{language}}', llmLanguageNames[language]);
 }
+
+/** How long the rules wait for a reply. */
+export const planTimeoutMsOf = (options: LlmOptions | null): number => options?.planTimeoutMs ?? defaultPlanTimeoutMs;

@@ -3,10 +3,15 @@ import { customValueOf } from '../../../model/actions/custom-action.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { extractJsonFromLlmReply, strictObject } from '../../../model/investigation/reply-json.ts';
 import type { BriefQuestion, MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
+import { type ReplyStep, readSteps, stepsSchema } from './step-grammar.ts';
 
 /** How long the rules wait for a reply, unless `llm.planTimeout` is set. */
 export const defaultPlanTimeoutMs = 45_000;
 export const briefReplyTokensMax = 800;
+/** Twice what five commands of the greatest length need, with their purposes and the rest of the reply. */
+export const stepsReplyTokensMax = 3_600;
+/** Stands for the reply's own steps among its choices. */
+const stepsId = 'STEPS';
 
 const choicesMax = 3;
 const listMax = 5;
@@ -23,20 +28,26 @@ export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'h
  * @param only the fields to ask for, if not the usual ones
  */
 export function briefReplySchema(
-  { menu }: Pick<BriefQuestion, 'menu'>,
+  { menu, stepKinds = [] }: Pick<BriefQuestion, 'menu' | 'stepKinds'>,
   only: readonly string[] = replyFields,
 ): Readonly<Record<string, unknown>> {
   const sentence = { type: 'string', maxLength: sentenceCharsMax };
   const text = { type: 'string' };
+  const oneOf = (ids: readonly string[]) => ({ type: 'string', enum: ids });
+  const ids = menu.map(({ id }) => id);
+  const idsWithParams = menu.flatMap(({ id, params }) => (params ? id : []));
+  // No item of a list ends in free text, after which a model may end the list early.
   const fields = {
     harmed: { type: 'boolean' },
     lines: { type: 'array', items: { type: 'integer' }, maxItems: listMax },
     cause: sentence,
     culprit: { anyOf: [sentence, { type: 'null' }] },
-    choices: { type: 'array', items: { type: 'string', enum: menu.map(({ id }) => id) }, maxItems: choicesMax },
-    harmful: { type: 'array', items: strictObject({ entry: text, why: sentence }), maxItems: listMax },
+    steps: stepsSchema(stepKinds),
+    mayLose: sentence,
+    choices: { type: 'array', items: oneOf(only.includes('steps') ? [...ids, stepsId] : ids), maxItems: choicesMax },
+    harmful: { type: 'array', items: strictObject({ why: sentence, entry: oneOf(ids) }), maxItems: listMax },
     risk: sentence,
-    values: { type: 'array', items: strictObject({ entry: text, name: text, value: text }), maxItems: valuesMax },
+    values: { type: 'array', items: strictObject({ name: text, value: text, entry: oneOf(idsWithParams) }), maxItems: valuesMax },
     fix: sentence,
     readMore: { type: 'boolean' },
   };
@@ -60,13 +71,21 @@ const replyShape = z.object({
     .default([]),
   risk: z.string().trim().nullish().default(''),
   values: z.array(z.object({ entry: z.string(), name: z.string(), value: z.union([z.string(), z.int()]) })).catch([]),
+  steps: z.unknown().optional(),
+  mayLose: z.union([z.string(), z.array(z.string()).transform((texts) => texts.join('; '))]).catch(''),
   fix: z.string().catch(''),
   readMore: z.boolean().catch(false),
 });
 
 /** A valid reply. Its texts are the model's own, and are neither redacted nor escaped yet. */
 export interface BriefReply {
+  /** If there are steps, its choices end where those have their turn. */
   readonly advice: ModelAdvice;
+  /** The entries to offer if the steps are refused or rejected. */
+  readonly fallback: readonly MenuChoice[];
+  readonly steps: readonly ReplyStep[];
+  readonly mayLose: string;
+  readonly values: z.output<typeof replyShape>['values'];
   /** Absent if the model blames nothing that the agent watches, such as an outside service. */
   readonly culprit: EntityRef | undefined;
   readonly cause: string;
@@ -83,18 +102,19 @@ export interface BriefReply {
 /** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
 export function readBriefReply(
   text: string,
-  question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted'>,
+  question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted' | 'stepKinds'>,
 ): BriefReply | { readonly error: string } {
   const value = text.length > replyCharsMax ? undefined : extractJsonFromLlmReply(text);
   if (value === undefined) return { error: 'REPLY_NOT_JSON' };
   const parsed = replyShape.safeParse(value);
   if (!parsed.success) return { error: 'REPLY_SHAPE' };
-  const { harmed, cause, fix, readMore, lines } = parsed.data;
+  const { harmed, cause, fix, readMore, lines, mayLose, values } = parsed.data;
   const entriesOf = (ids: readonly string[]): MenuChoice[] =>
     ids
       .flatMap((id) => question.menu.find((entry) => entry.id === id) ?? [])
       .map(({ action, target, value }) => ({ action, target, value }));
-  const chosenIds = [...new Set(parsed.data.choices)].slice(0, choicesMax);
+  const listedIds = [...new Set(parsed.data.choices)].slice(0, choicesMax);
+  const chosenIds = listedIds.filter((id) => id !== stepsId || !question.stepKinds);
   const risk = parsed.data.risk ?? '';
   const isOnMenu = entriesOf(chosenIds).length === chosenIds.length;
   // To refuse a reply that names a risk would let the rules act in spite of that risk, so it only loses its choices.
@@ -105,16 +125,22 @@ export function readBriefReply(
     .map(({ entry, why }) => ({ id: entry, why }));
   const harmfulIds = harmful.map(({ id }) => id);
   const mayChoose = isOnMenu && (harmed || question.isPredicted);
-  const chosen = mayChoose
-    ? chosenIds
-        .filter((id) => !harmfulIds.includes(id))
-        .flatMap((id) => question.menu.filter((entry) => entry.id === id))
-        .flatMap((entry) => withValues(entry, parsed.data.values) ?? [])
-    : [];
-  const choices: readonly MenuChoice[] =
-    chosen.length > 0 ? chosen : [{ action: harmed ? 'hand-over' : 'wait', target: null, value: null }];
+  const choicesOf = (ids: readonly string[]): MenuChoice[] =>
+    (mayChoose ? ids : [])
+      .filter((id) => !harmfulIds.includes(id))
+      .flatMap((id) => question.menu.filter((entry) => entry.id === id))
+      .flatMap((entry) => withValues(entry, values) ?? []);
+  const steps = mayChoose && question.stepKinds ? readSteps(parsed.data.steps) : [];
+  const stepsAt = steps.length === 0 ? listedIds.length : placeOfSteps(listedIds, steps);
+  const chosen = choicesOf(listedIds.slice(0, stepsAt));
+  const passive = { action: harmed || steps.length > 0 ? 'hand-over' : 'wait', target: null, value: null } as const;
+  const choices = chosen.length === 0 || (steps.length > 0 && chosen.every(({ target }) => target)) ? [...chosen, passive] : chosen;
   return {
     advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds), ...(risk !== '' && { namesRisk: true }) },
+    fallback: choicesOf(listedIds.slice(stepsAt)),
+    steps,
+    mayLose,
+    values,
     risk,
     culprit: entityNamed(parsed.data.culprit ?? '', question.subjects),
     cause,
@@ -125,8 +151,14 @@ export function readBriefReply(
   };
 }
 
+/** Steps that the model gave no place come after its entries, unless such an entry is only one of those steps. */
+function placeOfSteps(listedIds: readonly string[], steps: readonly ReplyStep[]): number {
+  if (listedIds.includes(stepsId)) return listedIds.indexOf(stepsId);
+  return steps.some((step) => step.kind === 'menu' && listedIds.includes(step.entry)) ? 0 : listedIds.length;
+}
+
 /** Null if a parameter lacks a value that its declaration allows. Only such values are kept of the model's words. */
-function withValues(
+export function withValues(
   { id, action, target, value, params }: BriefQuestion['menu'][number],
   given: z.output<typeof replyShape>['values'],
 ): MenuChoice | null {
@@ -142,7 +174,7 @@ function withValues(
 }
 
 /** Finds an entity by its id, or by the end of its id if only one has that, such as `api` for `shop/api`. */
-function entityNamed(given: string, subjects: readonly EntityRef[]): EntityRef | undefined {
+export function entityNamed(given: string, subjects: readonly EntityRef[]): EntityRef | undefined {
   const name = given.trim().replace(/^(workload|instance)\//, '');
   const shortened = subjects.filter(({ id }) => id.endsWith(`/${name}`) || id.endsWith(`-${name}`));
   return subjects.find(({ id }) => id === name) ?? (shortened.length === 1 ? shortened[0] : undefined);

@@ -2,6 +2,7 @@ import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { isChosenByModel } from '../../../model/plans/chooser.ts';
+import { isReadingPlan } from '../../../model/plans/written-steps.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
@@ -12,7 +13,7 @@ import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
-import { currentDecision, incidentPlanningOf, isPending } from '../planner-state.ts';
+import { hasOffer, incidentPlanningOf } from '../planner-state.ts';
 import { whyClosedToProposals } from '../proposals/admit.ts';
 import { investigationContext, type ProposalContext } from '../proposals/context.ts';
 import { type DraftRequester, startDraft } from '../proposals/draft.ts';
@@ -26,7 +27,7 @@ import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { briefForm } from './brief-form.ts';
 import { type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
-import { defaultPlanTimeoutMs } from './reply.ts';
+import { planTimeoutMsOf } from './options.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
 const settleMs = 20 * secondMs;
@@ -44,14 +45,25 @@ const minorAlertAgeMsMin = 2 * minuteMs;
  * application, one is asked about for all.
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  if (!agent.options.advice?.plans) return;
+  const { advice: options } = agent.options;
+  if (!options?.plans) return;
   const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
   for (const [group, incidents] of groups) {
     const leader = group === null ? undefined : leaderOf(agent, incidents);
     for (const incident of incidents.filter((one) => one !== leader))
-      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
-    if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
+      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null, isWriting: false });
+    if (leader === undefined) continue;
+    advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
+    const { turns } = incidentPlanningOf(agent.planner, leader.id);
+    const mayWrite = options.writesRepairs === true && options.draft === 'auto';
+    turns.isWriting = mayWrite && (turns.current?.holdsRules === true || (turns.isWriting && isAnswering(agent, leader)));
   }
+}
+
+/** Whether a request is under way, or the check of its steps. Steps that only have to wait hold nothing up. */
+function isAnswering({ proposals }: AgentStateForPlanner, { id }: Incident): boolean {
+  const pending = proposals.drafting.get(id);
+  return pending !== undefined && pending.checking?.waitsSinceMs === undefined;
 }
 
 /**
@@ -87,7 +99,7 @@ export function askModelNow(
   if (options.plans) {
     // This request is the model's turn, so the trigger does not send the same brief again.
     const { turns } = incidentPlanningOf(agent.planner, incident.id);
-    turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + form.request.timeoutMs, holdsRules: true, isSent: true };
+    turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + planTimeoutMsOf(options), holdsRules: true, isSent: true };
     turns.sentAtMs = [...turns.sentAtMs, nowMs];
     for (const { key } of briefedFactsOf(agent, [incident])) turns.briefed.add(key);
   }
@@ -114,7 +126,7 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
   const scope = moveScopeOf(agent, incident, nowMs);
   const wasRepaired = incident.decisionIds
     .flatMap((id) => agent.knowledge.decisions.get(id) ?? [])
-    .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan));
+    .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan) && !isReadingPlan(plan));
   if (wasRepaired) return null;
   if (scope === null) return isUnexplainedAlert(agent, incident, nowMs) ? incident.id : null;
   // Even a SEV4 needs the model if output has stopped, which the rules cannot judge, or if they would offer an undo first.
@@ -136,16 +148,11 @@ function leaderOf(agent: AgentStateForPlanner, incidents: readonly Incident[]): 
   const keyOf = (incident: Incident) => {
     const { turns } = incidentPlanningOf(agent.planner, incident.id);
     const isUnasked = turns.current === null && turns.sentAtMs.length === 0;
-    return [Number(!hasOffer(agent, incident)), Number(isUnasked), incident.severity, incident.openedAtMs];
+    const isOffering = hasOffer(agent, incident) || openModelProposalOf(agent, incident.id) !== undefined;
+    return [Number(!isOffering), Number(isUnasked), incident.severity, incident.openedAtMs];
   };
   const compare = (a: number[], b: number[]) => a.reduce((order, part, index) => order || part - (b[index] ?? 0), 0);
   return incidents.toSorted((a, b) => compare(keyOf(a), keyOf(b)))[0];
-}
-
-function hasOffer({ knowledge, planner }: AgentStateForPlanner, { id }: Incident): boolean {
-  const decision = currentDecision(knowledge, incidentPlanningOf(planner, id));
-  const state = decision?.approval?.state;
-  return isPending(decision) && (state === 'requested' || state === 'approved' || decision.actions.size > 0);
 }
 
 function advanceTurn(
@@ -156,7 +163,7 @@ function advanceTurn(
   nowMs: number,
 ): void {
   const { turns } = incidentPlanningOf(agent.planner, incident.id);
-  const pending = agent.proposals.drafting.get(incident.id);
+  const pending = isAnswering(agent, incident) ? agent.proposals.drafting.get(incident.id) : undefined;
   turns.ledBy = null;
   turns.sentAtMs = turns.sentAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
   const hasReplied = turns.current?.isSent && pending?.request.question === undefined;
@@ -169,7 +176,7 @@ function advanceTurn(
   }
   const last = agent.knowledge.drafts.get(incident.id)?.at(-1);
   const sendAtMs = nowMs + (news === 'result' || news === 'due' ? settleAfterResultMs : settleMs);
-  const endsAtMs = sendAtMs + (agent.options.advice?.planTimeoutMs ?? defaultPlanTimeoutMs);
+  const endsAtMs = sendAtMs + planTimeoutMsOf(agent.options.advice);
   const hasFailed = last !== undefined && last.result !== 'used' && last.result !== 'ignored';
   turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
   if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
@@ -191,25 +198,30 @@ function newsAmong(
 ): BriefedFact['kind'] | 'due' | null {
   const { knowledge, executions, planner } = agent;
   const { turns, current } = incidentPlanningOf(planner, incident.id);
+  const proposed = openModelProposalOf(agent, incident.id);
+  // After a restart, a second answer would only replace the text that an approver may be reading.
+  if (proposed && turns.briefed.size === 0) for (const { key } of facts) turns.briefed.add(key);
   if (turns.sentAtMs.length >= requestsPerHourMax) return null;
   const isNew = (wanted: BriefedFact['kind']) =>
     facts.some(({ kind, key }) => kind === wanted && !turns.briefed.has(key));
   const cause = (['change', 'finding'] as const).find(isNew) ?? null;
   // A running action causes symptoms of its own, so only a new cause interrupts it, and only once it is being judged.
-  if (current !== null && executions.has(current))
-    return executions.isVerifying(current) && turns.briefed.size > 0 ? cause : null;
+  const running = [current, proposed?.id].find((id) => id && executions.has(id));
+  if (running) return executions.isVerifying(running) && turns.briefed.size > 0 ? cause : null;
+  if (proposed?.approval?.state === 'approved') return null;
   const offered = hasOffer(agent, incident) ? knowledge.decisions.get(current ?? 'D-0') : undefined;
   if (offered ? evidenceKindOf(offered.plan) === 'precedent' : isPrecedentDue(agent, incident, nowMs)) return null;
   if (isNew('result')) return 'result';
+  // Further symptoms of the fault are no reason to write its repair again.
+  if (proposed || agent.proposals.drafting.has(incident.id)) return cause;
   if (turns.briefed.size === 0 && turns.sentAtMs.length === 0) return 'symptom';
   if (cause !== null) return cause;
   const sinceRequestMs = nowMs - (turns.sentAtMs.at(-1) ?? 0);
-  const proposed = openModelProposalOf(agent, incident.id);
-  const pauseMs = (offered ?? proposed) ? symptomPauseMs.withOffer : symptomPauseMs.withoutOffer;
+  const pauseMs = offered ? symptomPauseMs.withOffer : symptomPauseMs.withoutOffer;
   if (isNew('symptom') && sinceRequestMs >= pauseMs) return 'symptom';
   const retryAtMs = knowledge.drafts.get(incident.id)?.at(-1)?.draft?.retryAtMs;
   // Time alone is no reason to ask the model again about its own offer.
-  const isOnOffer = proposed !== undefined || (offered !== undefined && isChosenByModel(offered.plan));
+  const isOnOffer = offered !== undefined && isChosenByModel(offered.plan);
   const dueAtMs = retryAtMs ?? (isOnOffer ? null : adviceDueAtMs(knowledge, incident.id));
   return dueAtMs !== null && nowMs >= dueAtMs ? 'due' : null;
 }

@@ -1,7 +1,6 @@
-import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
-import { patchRequestOf, patchReviewOf } from '../../../model/patches/patch-review.ts';
+import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
 import { isLeftOutCheck } from '../../../model/plans/state-after.ts';
@@ -22,8 +21,10 @@ import { discardUnreliableRehearsal } from '../rehearsal/stale-rehearsal.ts';
 import { askTwin, twinAnswerTo, twinTimeoutMs } from '../rehearsal/twin-requests.ts';
 import { situationOf } from '../situation.ts';
 import { applyVetoes } from '../vetoes/veto-table.ts';
+import { replaceOffers } from './one-offer.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
+import { actionsTextOf, writtenTextOf } from './same-actions.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import { isOpenProposal, type PlanToRehearse, type ProposalCaller, type ProposalSubmission } from './state.ts';
 import { typedStepsOf } from './typed-steps.ts';
@@ -107,8 +108,8 @@ export function rehearsalOf(
   nowMs: number,
 ): Rehearsal | 'busy' | null {
   const { plan, rehearsing, submittedAtMs } = submission;
-  // The twin cannot simulate a patch, which was rehearsed on the reference graph with its dry run.
-  if (!agent.options.rehearses || patchReviewOf(plan) !== null) return plan.rehearsal;
+  // The twin cannot simulate a patch, which was rehearsed on the reference graph with its dry run, nor a command.
+  if (!agent.options.rehearses || patchReviewOf(plan) !== null || plan.proposal?.written) return plan.rehearsal;
   const isOverdue = (sinceMs: number) => Math.abs(nowMs - sinceMs) >= twinTimeoutMs;
   if (rehearsing !== null) {
     const answer = twinAnswerTo(rehearsing, nowMs);
@@ -130,7 +131,7 @@ export function withRehearsal(agent: AgentStateForProposals, plan: Plan, found: 
       ? found
       : discardUnreliableRehearsal(agent, incidentPlanningOf(agent.planner, plan.incidentId), plan, found, nowMs);
   const summary =
-    rehearsal.status === 'rehearsed' || patchReviewOf(plan) !== null
+    rehearsal.status === 'rehearsed' || patchReviewOf(plan) !== null || plan.proposal?.written
       ? plan.summary
       : statement('each', { all: [plan.summary, statement('unrehearsed')] });
   return { ...plan, atMs: nowMs, rehearsal, summary };
@@ -156,7 +157,7 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   if (dryRun) return resultOf(agent, unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
   const { knowledge, proposals } = agent;
   const open = openBeside(agent, unnumbered);
-  const same = open.find(({ plan }) => actionsOf(plan) === actionsOf(unnumbered) && isSameProposer(plan, unnumbered));
+  const same = open.find(({ plan }) => actionsTextOf(plan) === actionsTextOf(unnumbered) && isSameProposer(plan, unnumbered));
   const closed = whyClosedToProposals(agent, unnumbered.incidentId, nowMs);
   // If the same proposal is already open, return it. This makes retries safe after a restart, which loses idempotency
   // keys.
@@ -168,9 +169,11 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
     numbered.incidentId === noIncident && evaluatePlan(agent, numbered, 'apply', nowMs)!.effect === 'ask';
   const plan = needsIncident ? { ...numbered, incidentId: openRequestIncident(knowledge, log, numbered) } : numbered;
   const verdict = evaluatePlan(agent, plan, 'apply', nowMs)!;
+  const chooser = chooserOf(plan);
+  if (verdict.effect === 'ask' && chooser === 'model-proposal' && agent.options.advice?.plans)
+    replaceOffers(agent, log, plan.incidentId, statement('plan-replaced', { decision: plan.decisionId }), nowMs);
   log.note(plan, verdict);
   if (verdict.effect === 'ask') {
-    const chooser = chooserOf(plan);
     const approval = requestApproval(plan, verdict, nowMs, chooser === 'model-proposal' ? null : plan.proposal!.by);
     log.note(
       chooser === 'mcp'
@@ -182,9 +185,6 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   }
   return resultOf(agent, plan, verdict, plan.decisionId);
 }
-
-/** What a plan changes, for comparison. A patch is the same whichever version of its object it was previewed on. */
-const actionsOf = (plan: Plan) => canonicalJson(patchRequestOf(plan) ?? plan.steps.map(({ action }) => action));
 
 /** Whether an earlier plan is for the same incident. All that were proposed without one count together. */
 function sharesIncident(knowledge: Knowledge, earlier: Plan, { incidentId }: Plan): boolean {
@@ -217,7 +217,7 @@ function whyTooManyOrRejected(agent: AgentStateForProposals, plan: Plan): Propos
       ({ plan: other, approval }) =>
         approval?.state === 'rejected' &&
         sharesIncident(knowledge, other, plan) &&
-        actionsOf(other) === actionsOf(plan),
+        writtenTextOf(other) === writtenTextOf(plan),
     );
   return rejected === undefined
     ? null

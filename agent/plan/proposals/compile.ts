@@ -1,5 +1,5 @@
 import { sortBySimilarity } from '../../../config/closest-match.ts';
-import { type ActionName, actionEntryOf, builtInActionNames } from '../../../model/actions.ts';
+import { type ActionName, actionEntryOf, nameableActionNames } from '../../../model/actions.ts';
 import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { type EntityRef, entityKey, noIncident } from '../../../model/entity.ts';
 import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
@@ -33,7 +33,7 @@ const evidenceMax = 5;
 const nearMax = 3;
 const searchedMax = 2_000;
 
-const proposable = builtInActionNames.filter((name) => name !== 'person.page');
+const proposable = nameableActionNames.filter((name) => name !== 'person.page');
 
 /** Compiles an untrusted proposal into a plan, or reports its first invalid part. */
 export function compileProposal(

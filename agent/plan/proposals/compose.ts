@@ -108,7 +108,7 @@ export function causeOf(
 /** The summary shown to approvers. It excludes the proposer's reason, which is untrusted text. */
 function summaryOf(
   candidates: readonly CandidatePlanStep[],
-  { source, by, remembered, leftOut }: Proposer,
+  { source, by, remembered, leftOut, written }: Proposer,
   inventory: Inventory,
 ): Statement {
   const does = candidates.map(({ step }) => statement('action', { spec: step.action }));
@@ -127,12 +127,12 @@ function summaryOf(
         ? statement('remembered-repair', { decision: remembered, does })
         : statement('proposed-by', { source, person: by?.id ?? null, does }),
       ...(leftOut ? [templated(phrase('not restarted: {0}'), leftOut.join(', '))] : []),
-      ...(unchecked.length === 0 ? [] : [statement('no-playbook-covers', { does: unchecked })]),
+      ...(unchecked.length === 0 || written ? [] : [statement('no-playbook-covers', { does: unchecked })]),
       ...candidates
         .map(({ step }) => step.action)
         .filter(isCustomAction)
         .flatMap((action) => declarationOf(action, inventory)),
-      ...(final.length === 0 ? [] : [statement('cannot-be-undone', { does: final })]),
+      ...(final.length === 0 || written?.kind === 'reading' ? [] : [statement('cannot-be-undone', { does: final })]),
     ],
   });
 }

@@ -1,8 +1,9 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
-import type { ModelAdvice } from '../../../model/plans/brief.ts';
+import type { MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
+import type { ModelRepair } from '../model/resolve-steps.ts';
 import type { ProposalContext } from './context.ts';
 import type { ProposalRefusal } from './refusal.ts';
 
@@ -14,10 +15,13 @@ export interface DraftRefusal extends ProposalRefusal {
   readonly diff?: DraftDiff;
 }
 
-/** A valid reply to a brief. The planner reads it from the journal, so nothing is submitted. */
+/** A valid reply to a brief. The planner reads its choices from the journal, and its steps become a proposal. */
 export interface AdviceReading {
   readonly advice: ModelAdvice;
   readonly culprit: EntityRef | undefined;
+  readonly fallback: readonly MenuChoice[];
+  /** Null if it has no steps. */
+  readonly repair: ModelRepair | DraftRefusal | null;
   /** The request with tools that follows, if the model has asked to read more. */
   readonly next: DraftForm | null;
 }
@@ -31,5 +35,5 @@ export interface DraftForm {
     context: ProposalContext,
   ): AdviceReading | Proposal | DraftRefusal;
   /** The form of the request that asks for a correction. */
-  corrected(refusal: DraftRefusal): DraftForm;
+  corrected(refusal: DraftRefusal, reply: string): DraftForm;
 }

@@ -1,9 +1,10 @@
 import type { CommandResult } from '../../../model/command.ts';
-import type { IncidentId } from '../../../model/entity.ts';
+import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { objectPathOf } from '../../../model/investigation/object-reader.ts';
 import { llmReplyLengthMax, stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
+import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { LlmRanking } from '../../../model/record.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
@@ -12,21 +13,27 @@ import { redactText } from '../../knowledge/redact.ts';
 import type { LanguageModelResponse } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { actionsChosenIn, describeChoices } from '../model/advice.ts';
+import type { ModelRepair } from '../model/resolve-steps.ts';
+import { incidentPlanningOf } from '../planner-state.ts';
 import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
+import { composeRepair } from './compose-repair.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
 import type { AdviceReading, DraftForm, DraftRefusal } from './draft-form.ts';
 import { nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
-import { blameIn, undoAction } from './named-moves.ts';
+import { blameIn } from './named-moves.ts';
+import { nextChoiceOf } from './next-choice.ts';
+import { replaceModelsProposals } from './one-offer.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';
-import type { PendingLlmDraft, ProposalCaller } from './state.ts';
+import type { PendingLlmDraft, ProposalCaller, ReceivedReply } from './state.ts';
 import { compileUndo } from './undo-proposal.ts';
+import { submitWrittenProposal, writtenRequestsOf } from './written-proposal.ts';
 
 /*
- * The life of a request to the model. A choice from the menu is journalled, and the planner takes it from there. A repair
- * that the model drafts with its tools gets a dry run, is corrected or waits, and becomes a proposal like anybody's.
+ * The life of a request to the model. A choice from the menu is journalled, and the planner takes it from there. Its own
+ * steps get a dry run, are corrected or wait, and become a proposal like anybody's.
  */
 
 /** The first request, and two corrections. */
@@ -77,6 +84,7 @@ function ask(step: Step, asked: Omit<PendingLlmDraft, 'request' | 'requestId' | 
   const { request } = asked.form;
   const requestId = `${incidentId}/${number}/${attempt}/${nowMs}`;
   const draft = { ...asked, request, requestId, dueAtMs: nowMs + request.timeoutMs + overdueMs, checking: null };
+  agent.proposals.keptReplies.delete(incidentId);
   agent.proposals.drafting.delete(incidentId);
   agent.proposals.drafting.set(incidentId, draft);
   log.requests.push({ type: 'draft', requestId, request });
@@ -104,7 +112,39 @@ export function applyDraftReplies(
     else if (answer.ok) applyReply(step, draft, { ...answer, reply: stripLlmReasoning(answer.reply) });
     else applyFailure(step, draft, answer);
   }
+  offerNextChoices(step);
 }
+
+function offerNextChoices(step: Step): void {
+  const { keptReplies } = step.agent.proposals;
+  for (const [incidentId, kept] of [...keptReplies]) {
+    const next = nextChoiceOf(step.agent, kept, step.nowMs);
+    if (next !== null) keptReplies.delete(incidentId);
+    if (next === 'steps') takeSteps(step, kept.draft, kept);
+    // Without a fallback, the rejection is news for the model.
+    if (next === 'fallback' && offerFallback(step, kept.draft, kept) && kept.decisionId !== null)
+      incidentPlanningOf(step.agent.planner, incidentId).turns.briefed.add(kept.decisionId);
+  }
+}
+
+/** Journals the entries that the model has listed after its steps, and returns whether there are any. */
+function offerFallback(step: Step, draft: PendingLlmDraft, { answer, reading }: ReceivedReply): boolean {
+  const advice = reading && { ...reading.advice, choices: reading.fallback };
+  if (!advice || actionsChosenIn(advice).length === 0) return false;
+  const reply = { answer: withoutTokens(answer), reading: { ...reading, advice } };
+  note(step, draft, reply, { result: 'used', why: describeChoices(advice.choices) });
+  return true;
+}
+
+function keep({ agent, nowMs }: Step, draft: PendingLlmDraft, reply: ReceivedReply, decisionId: DecisionId | null): void {
+  if (reply.reading === undefined) return;
+  const kept = { answer: withoutTokens(reply.answer), reading: reply.reading, atMs: nowMs, offeredAtMs: nowMs };
+  const again = { ...draft, caller: null, checking: null };
+  agent.proposals.keptReplies.set(draft.incidentId, { ...kept, draft: again, decisionId });
+}
+
+/** For a further record of a reply whose tokens are in the journal. */
+const withoutTokens = (answer: LanguageModelResponse) => ({ ...answer, promptTokens: 0, completionTokens: 0 });
 
 /** A check takes the path of a final reply up to its dry run, so that the two cannot disagree. */
 function startCheck(
@@ -118,7 +158,7 @@ function startCheck(
   if (draft === undefined || !answer.ok) return ended;
   const read = readReply(step, draft, answer);
   if (isProposalRefusal(read)) return read;
-  return 'advice' in read ? ended : submit(step, draft, { proposal: read, answer }, caller);
+  return 'advice' in read ? ended : submit(step, draft, { repair: read, answer }, caller);
 }
 
 function readReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }) {
@@ -135,16 +175,25 @@ export function applyDraftDryRuns(agent: AgentStateForProposals, log: StepLog, n
     const draft = drafting.values().find(({ requestId }) => requestId === answer.caller.idempotencyKey);
     if (!draft?.checking) continue;
     const { checking } = draft;
-    const refused = refusalIn(answer.result) ?? submit(step, draft, checking, null);
-    if (refused !== null) {
-      waitOrRefuse(step, draft, checking, refused);
-      continue;
+    const { result } = answer;
+    if (checking.isSubmitted && result.ok) finish(step, draft, checking, result);
+    else {
+      draft.checking = { ...checking, isSubmitted: true };
+      const refused = refusalIn(result) ?? submit(step, draft, draft.checking, answer.caller);
+      if (refused !== null) waitOrRefuse(step, draft, checking, refused);
     }
-    const { patch, undo, steps: moves } = checking.proposal;
-    const steps = patch ? [objectPathOf(patch.object)] : undo ? [undoAction] : moves.map(({ action }) => action);
-    note(step, draft, checking.answer, { result: 'used', why: statement('draft-submitted', { steps }) });
-    end(step, draft, null);
   }
+}
+
+/** The steps have a verdict in the journal, which whoever asked for them is told. */
+function finish(step: Step, draft: PendingLlmDraft, checking: Checking, result: CommandResult<Statement> & { ok: true }): void {
+  const { decisionId = null, steps = [] } = result.proposed ?? {};
+  const patch = 'patch' in checking.repair ? checking.repair.patch : undefined;
+  const names = patch ? [objectPathOf(patch.object)] : steps.map(({ action }) => action);
+  note(step, draft, checking, { result: 'used', why: statement('draft-submitted', { steps: names }) });
+  end(step, draft, null);
+  queueProposalAnswer(step.agent, draft.caller, result, true);
+  if (decisionId !== null) keep(step, draft, checking, decisionId);
 }
 
 function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: false }): void {
@@ -153,7 +202,7 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
   const failure = statement('adviser-failed', { status: answer.code, detail: answer.message });
   const why = investigation?.refused ? statement('each', { all: [failure, investigation.refused.why] }) : failure;
   const retry = retryOfFailedDraft(step.agent, draft, answer.code, step.nowMs);
-  note(step, draft, answer, { result: isOverBudget ? 'over-budget' : 'failed', why, ...retry });
+  note(step, draft, { answer }, { result: isOverBudget ? 'over-budget' : 'failed', why, ...retry });
   const hint = isOverBudget
     ? statement('draft-raise-ask-budget')
     : statement('command', { command: 'homeostat doctor' });
@@ -162,31 +211,54 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
 
 function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }): void {
   const read = readReply(step, draft, answer);
-  if (isProposalRefusal(read)) refuse(step, draft, answer, read);
+  if (isProposalRefusal(read)) refuse(step, draft, { answer }, read);
   else if ('advice' in read) applyAdvice(step, draft, answer, read);
-  else startDryRun(step, draft, { proposal: read, answer });
+  else startDryRun(step, draft, { repair: read, answer });
 }
 
-/** The planner reads the choice from the journal. Whoever asked for it is answered once that has led to an offer. */
-function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, read: AdviceReading): void {
-  const { advice, culprit, next } = read;
-  const { incidentId, caller } = draft;
-  const why = describeChoices(advice.choices);
+/** The planner reads a choice from the journal. The reply's own steps wait for their turn after it. */
+function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, reading: AdviceReading): void {
+  const { advice, repair, next } = reading;
+  const { incidentId } = draft;
+  const reply = { answer, reading };
   const hasChosen = actionsChosenIn(advice).length > 0;
-  note(step, draft, answer, { result: hasChosen ? 'used' : 'ignored', why, advice, ...(culprit && { culprit }) });
-  if (next !== null) ask(step, { ...draft, form: next, number: draft.number + 1 });
-  else if (!hasChosen)
-    end(step, draft, proposalRefusal('DRAFT_EMPTY', why, statement('see-moves', { incident: incidentId })));
-  else {
-    end(step, draft, null);
-    if (caller !== null) step.agent.proposals.awaitingOffer.set(incidentId, { caller, sinceMs: step.nowMs });
+  if (repair !== null && !hasChosen) {
+    takeSteps(step, draft, reply);
+    return;
   }
+  const why = describeChoices(repair === null ? advice.choices : actionsChosenIn(advice));
+  note(step, draft, reply, { result: hasChosen ? 'used' : 'ignored', why });
+  if (hasChosen || advice.choices[0]?.action === 'wait')
+    replaceModelsProposals(step.agent, step.log, incidentId, why, step.nowMs);
+  if (repair !== null) keep(step, draft, reply, null);
+  if (next !== null) ask(step, { ...draft, form: next, number: draft.number + 1 });
+  else if (hasChosen) awaitOffer(step, draft);
+  else end(step, draft, proposalRefusal('DRAFT_EMPTY', why, statement('see-moves', { incident: incidentId })));
 }
 
+/** Whoever asked for the draft is answered once the planner has made an offer of the choice. */
+function awaitOffer(step: Step, draft: PendingLlmDraft): void {
+  const { incidentId, caller } = draft;
+  end(step, draft, null);
+  if (caller !== null) step.agent.proposals.awaitingOffer.set(incidentId, { caller, sinceMs: step.nowMs });
+}
+
+function takeSteps(step: Step, draft: PendingLlmDraft, { answer, reading }: Required<ReceivedReply>): void {
+  const { repair } = reading;
+  if (repair === null) return;
+  step.agent.proposals.drafting.set(draft.incidentId, draft);
+  if (isProposalRefusal(repair)) refuse(step, draft, { answer, reading }, repair);
+  else startDryRun(step, draft, { repair, answer, reading });
+}
+
+const isWritten = (repair: ModelRepair | Proposal): boolean =>
+  'isReading' in repair && writtenRequestsOf(repair).length > 0;
+
+/** The previews of commands and settings are their dry run. */
 function startDryRun(step: Step, draft: PendingLlmDraft, checking: Checking): void {
-  draft.checking = checking;
+  draft.checking = { ...checking, isSubmitted: isWritten(checking.repair) };
   draft.dueAtMs = step.nowMs + overdueMs;
-  const refused = submit(step, draft, checking, { personId: checker, idempotencyKey: draft.requestId });
+  const refused = submit(step, draft, draft.checking, { personId: checker, idempotencyKey: draft.requestId });
   if (refused !== null) waitOrRefuse(step, draft, checking, refused);
 }
 
@@ -201,22 +273,28 @@ export function refusalIn(result: CommandResult<Statement>): DraftRefusal | null
 function submit(
   step: Step,
   draft: PendingLlmDraft,
-  { proposal, answer }: Checking,
-  dryRunFor: ProposalCaller | null,
+  { repair, answer, isSubmitted }: Checking,
+  caller: ProposalCaller,
 ): ProposalRefusal | null {
   const { agent, log, nowMs } = step;
   const context = contextOf(step, draft);
   if (isProposalRefusal(context)) return context;
   const { incidentId } = draft;
   const proposer = proposerOf(draft, answer);
-  const [dryRun, caller] = [dryRunFor !== null, dryRunFor ?? draft.caller];
-  const { patch, undo } = proposal;
+  const dryRun = !isSubmitted;
+  if ('isReading' in repair) {
+    if (writtenRequestsOf(repair).length > 0) {
+      submitWrittenProposal(agent, log, { incidentId, repair, proposer, caller }, nowMs);
+      return null;
+    }
+    const plan = composeRepair(agent, context, repair, [], proposer);
+    return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
+  }
+  const { patch, undo } = repair;
   if (patch !== undefined)
-    return submitPatchProposal(agent, log, { ...proposal, patch, incidentId, proposer, dryRun, caller }, nowMs);
+    return submitPatchProposal(agent, log, { ...repair, patch, incidentId, proposer, dryRun, caller }, nowMs);
   const plan =
-    undo === undefined
-      ? compileProposal(context, proposal, proposer)
-      : compileUndo(context, { ...proposal, undo }, proposer);
+    undo === undefined ? compileProposal(context, repair, proposer) : compileUndo(context, { ...repair, undo }, proposer);
   return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
 }
 
@@ -226,41 +304,44 @@ function waitOrRefuse(step: Step, draft: PendingLlmDraft, checking: Checking, re
   const { waitsSinceMs = nowMs } = checking;
   const isStale = nowMs - waitsSinceMs >= waitMsMax;
   if (isStale || !passingCodes.includes(refusal.code)) {
-    refuse(step, draft, checking.answer, isStale ? { ...refusal, code: 'DRAFT_DENIED', isFinal: true } : refusal);
+    refuse(step, draft, checking, isStale ? { ...refusal, code: 'DRAFT_DENIED', isFinal: true } : refusal);
     return;
   }
   const retryAtMs = nowMs + recheckMs;
   if (checking.waitsSinceMs === undefined)
-    note(step, draft, checking.answer, { result: 'late', why: refusal.message, refusedBy: 'DRAFT_WAITING', retryAtMs });
+    note(step, draft, checking, { result: 'late', why: refusal.message, refusedBy: 'DRAFT_WAITING', retryAtMs });
   const hint = templated(phrase('the draft is kept, and proposed when this has passed'));
   end(step, draft, proposalRefusal('DRAFT_WAITING', refusal.message, hint));
-  // Its tokens are in the journal now.
-  const answer = { ...checking.answer, promptTokens: 0, completionTokens: 0 };
+  const answer = withoutTokens(checking.answer);
   const kept = { ...draft, caller: null, dueAtMs: retryAtMs, checking: { ...checking, answer, waitsSinceMs } };
   agent.proposals.drafting.set(draft.incidentId, kept);
 }
 
 /** Asks the model again, unless it has declined, the incident is over, or no attempt is left. */
-function refuse(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, refusal: DraftRefusal): void {
+function refuse(step: Step, draft: PendingLlmDraft, reply: ReceivedReply, refusal: DraftRefusal): void {
   const { incidentId, attempt, form } = draft;
   const { code, message: why, isFinal, isOfReply } = refusal;
   const context = contextOf(step, draft);
   if (isProposalRefusal(context)) {
-    note(step, draft, answer, { result: 'late', why: context.message });
+    note(step, draft, reply, { result: 'late', why: context.message });
     end(step, draft, context);
     return;
   }
   const hint = statement('see-moves', { incident: incidentId });
   const hasDeclined = code === 'DRAFT_EMPTY';
-  note(step, draft, answer, {
+  note(step, draft, reply, {
     result: hasDeclined ? 'ignored' : 'invalid',
     why,
     ...(!isOfReply && { refusedBy: code }),
   });
-  if (hasDeclined || isFinal) end(step, draft, proposalRefusal(code, why, hint));
-  else if (attempt >= attemptsMax)
-    end(step, draft, proposalRefusal('DRAFT_INVALID', statement('draft-gave-up', { attempts: attempt, why }), hint));
-  else ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal) });
+  const isLast = hasDeclined || isFinal;
+  if (!isLast && attempt < attemptsMax) {
+    ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal, reply.answer.ok ? reply.answer.reply : '') });
+    return;
+  }
+  const gaveUp = statement('draft-gave-up', { attempts: attempt, why });
+  if (offerFallback(step, draft, reply)) awaitOffer(step, draft);
+  else end(step, draft, isLast ? proposalRefusal(code, why, hint) : proposalRefusal('DRAFT_INVALID', gaveUp, hint));
 }
 
 function contextOf({ agent, nowMs }: Step, { incidentId }: PendingLlmDraft): ProposalContext | ProposalRefusal {
@@ -279,7 +360,7 @@ function end({ agent }: Step, { incidentId, caller }: PendingLlmDraft, refusal: 
 function note(
   { agent, log, nowMs }: Step,
   { incidentId, request, number, attempt, person }: PendingLlmDraft,
-  answer: LanguageModelResponse,
+  { answer, reading }: ReceivedReply,
   { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & Partial<NonNullable<LlmRanking['draft']>>,
 ): void {
   const { system, user, replySchema, question } = request;
@@ -306,6 +387,8 @@ function note(
       investigation: answer.transcriptId ?? null,
       ...(question && { isBrief: true }),
       ...(answer.ok && blameIn(answer.reply, answer.subjects)),
+      ...(reading && { advice: reading.advice }),
+      ...(reading?.culprit && { culprit: reading.culprit }),
       ...details,
     },
   });

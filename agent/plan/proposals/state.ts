@@ -8,9 +8,10 @@ import type { CandidateAction, Proposal } from '../../../model/plans/proposal.ts
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
+import type { ModelRepair } from '../model/resolve-steps.ts';
 import type { TwinRequest } from '../rehearsal/twin-requests.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
-import type { DraftForm } from './draft-form.ts';
+import type { AdviceReading, DraftForm } from './draft-form.ts';
 
 /** The client that awaits the result of a proposal command. */
 export interface ProposalCaller {
@@ -51,6 +52,27 @@ export interface PatchSubmission
   readonly retries?: number;
 }
 
+/** The model's steps, of which at least one is a command or a setting. */
+export interface WrittenSubmission extends Pick<PatchSubmission, 'incidentId' | 'proposer' | 'caller'> {
+  readonly repair: ModelRepair;
+}
+
+/** A reply, and how it was read if it was valid. */
+export interface ReceivedReply {
+  readonly answer: LanguageModelResponse;
+  readonly reading?: AdviceReading;
+}
+
+/** A reply whose steps are on offer, or come after an entry that is. A restart forgets it, and the model is then asked again. */
+export interface KeptReply extends Required<ReceivedReply> {
+  readonly draft: PendingLlmDraft;
+  readonly atMs: number;
+  /** The proposal of its steps; null until they have had their turn. */
+  readonly decisionId: DecisionId | null;
+  /** When an entry that comes before them was last on offer. */
+  offeredAtMs: number;
+}
+
 /** A draft request that awaits the LLM's reply. */
 export interface PendingLlmDraft {
   /** The operator who requested the draft; null for an automatic draft. */
@@ -69,11 +91,14 @@ export interface PendingLlmDraft {
   /** When the reply is overdue, or when a draft that has to wait is checked again. */
   dueAtMs: number;
   /** The proposal whose dry run is under way or will be repeated; null while the model works. */
-  checking: {
-    readonly proposal: Proposal;
-    readonly answer: LanguageModelResponse;
-    readonly waitsSinceMs?: number;
-  } | null;
+  checking:
+    | (ReceivedReply & {
+        readonly repair: ModelRepair | Proposal;
+        /** It has passed its dry run or needs none, so its verdict is journalled. */
+        readonly isSubmitted?: boolean;
+        readonly waitsSinceMs?: number;
+      })
+    | null;
 }
 
 export interface ProposalState {
@@ -81,6 +106,7 @@ export interface ProposalState {
   readonly listings: MoveListing[];
   /** Patches that await their preview, by request id. */
   readonly previewing: Map<string, PatchSubmission & { readonly sinceMs: number }>;
+  readonly previewingWritten: Map<string, WrittenSubmission & { readonly sinceMs: number }>;
   previewCount: number;
   /** When a remembered repair was last looked for, for each open incident. */
   readonly recalledAtMs: Map<IncidentId, number>;
@@ -89,6 +115,7 @@ export interface ProposalState {
   /** For an open proposal, since when none of the entities that it is to repair has had a signal. */
   readonly quietSinceMs: WeakMap<Decision, number>;
   readonly drafting: Map<IncidentId, PendingLlmDraft>;
+  readonly keptReplies: Map<IncidentId, KeptReply>;
   /** Who has asked for a draft, and is answered once the planner has made an offer of the model's choice. */
   readonly awaitingOffer: Map<IncidentId, { readonly caller: ProposalCaller; readonly sinceMs: number }>;
   /** Responses to proposal commands, sent at the end of the current pass of the control loop. */
@@ -112,10 +139,12 @@ export function createProposalState({ decisions }: Knowledge): ProposalState {
     listings: [],
     previewCount: 0,
     previewing: new Map(),
+    previewingWritten: new Map(),
     recalledAtMs: new Map(),
     open,
     quietSinceMs: new WeakMap(),
     drafting: new Map(),
+    keptReplies: new Map(),
     awaitingOffer: new Map(),
     answers: [],
     recent: [],
@@ -147,7 +176,7 @@ export function waitingProposalCallers({
   );
 }
 
-/** The repair that the model has drafted with its tools for an incident, while it awaits approval or runs. */
+/** The repair that the model has proposed for an incident, while it awaits approval or runs. */
 export const openModelProposalOf = (
   { proposals, knowledge }: { readonly proposals: ProposalState; readonly knowledge: Knowledge },
   incidentId: IncidentId,

@@ -87,7 +87,8 @@ export function exchangeFiles(
   const asked: BriefQuestion = existsSync(menuFile) ? JSON.parse(readFileSync(menuFile, 'utf8')) : question;
   const reply = readBriefReply(readFileSync(replyFile, 'utf8'), asked);
   if ('error' in reply) return { invalid: reply.error };
-  const { advice, culprit, harmful, ...rest } = reply;
+  const { advice, culprit, harmful, cause, lines, risk, fix, readMore } = reply;
+  const rest = { cause, lines, risk, fix, readMore };
   return {
     harmed: advice.isHarmed,
     culprit: culprit?.id ?? null,

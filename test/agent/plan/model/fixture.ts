@@ -14,6 +14,8 @@ export type Reply =
       harmed?: boolean;
       risk?: string;
       readMore?: boolean;
+      steps?: readonly { readonly entry?: string; readonly [field: string]: unknown }[];
+      mayLose?: string;
       values?: { entry: string; name: string; value: string }[];
     };
 
@@ -30,9 +32,10 @@ export function startWithModel(
   const requests: (LanguageModelRequest & { atMs: number })[] = [];
   const textOf = (reply: Exclude<Reply, string | null>, request: LanguageModelRequest) => {
     const idOf = (entry: string) => request.question!.menu[entriesOf(request).indexOf(entry)]?.id ?? entry;
-    const { choices, harmful = [], values, ...rest } = reply;
+    const { choices, harmful = [], values, steps, ...rest } = reply;
     const named = {
       choices: choices.map(idOf),
+      steps: steps?.map((step) => ({ ...step, ...(step.entry && { entry: idOf(step.entry) }) })),
       harmful: harmful.map(idOf),
       values: values?.map((one) => ({ ...one, entry: idOf(one.entry) })),
     };

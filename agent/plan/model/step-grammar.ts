@@ -1,0 +1,61 @@
+import { z } from 'zod';
+import { strictObject } from '../../../model/investigation/reply-json.ts';
+import type { StepKind } from '../../../model/plans/brief.ts';
+import { readingCommandsMax } from '../../../model/plans/written-repair.ts';
+
+/* The one grammar in which the model writes steps. It is read leniently here, and checked in `resolve-steps.ts`. */
+
+const text = { type: 'string' };
+const textOrNull = { anyOf: [text, { type: 'null' }] };
+const place = { in: text, container: textOrNull };
+const command = { ...place, user: textOrNull, run: text };
+
+/** No text has a `maxLength`: a server that enforces one would cut a command short, and the rest could still run. */
+const fieldsOf: Readonly<Record<StepKind, object>> = {
+  menu: { entry: text },
+  command,
+  read: command,
+  variable: { ...place, name: text, value: textOrNull },
+  file: { ...place, path: text, old: text, new: text, restart: { type: 'boolean' } },
+};
+
+/** The JSON Schema of the steps. `kind` comes last, since a model may end a list early whose items end in free text. */
+export function stepsSchema(kinds: readonly StepKind[]): object {
+  const forms = kinds.map((kind) =>
+    strictObject({ purpose: text, ...fieldsOf[kind], kind: { type: 'string', enum: [kind] } }),
+  );
+  return { type: 'array', items: { anyOf: forms }, maxItems: readingCommandsMax };
+}
+
+const optionalName = z
+  .union([z.string(), z.int().transform(String)])
+  .nullish()
+  .transform((name) => name || null);
+const value = z.union([z.string(), z.number().transform(String), z.boolean().transform(String)]);
+const purpose = z.string().catch('');
+const placed = { purpose, in: z.string(), container: optionalName };
+
+const stepShape = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('menu'), purpose, entry: z.string() }),
+  z.object({ kind: z.enum(['command', 'read']), ...placed, user: optionalName, run: z.string() }),
+  z.object({ kind: z.literal('variable'), ...placed, name: z.string(), value: value.nullable() }),
+  z.object({
+    kind: z.literal('file'),
+    ...placed,
+    path: z.string(),
+    old: z.string(),
+    new: z.string(),
+    restart: z.boolean(),
+  }),
+]);
+
+/** A step in the model's own words, or the fields that keep it from being one. */
+export type ReplyStep = z.output<typeof stepShape> | { readonly kind: 'unreadable'; readonly fields: string };
+
+/** A step that cannot be read is kept as such, so that the rest of a repair never runs without it. */
+export function readSteps(given: unknown): ReplyStep[] {
+  return [given ?? []].flat().map((step) => {
+    const { data, error } = stepShape.safeParse(step);
+    return data ?? { kind: 'unreadable', fields: error.issues.map(({ path }) => path[0] ?? 'kind').join(', ') };
+  });
+}
