@@ -123,6 +123,7 @@ function requestOf(options: LlmOptions, brief: BriefForms, question: BriefQuesti
   return {
     system: systemPromptOf(options, 'plan') + additions.map(({ prompt }) => systemPromptOf(options, prompt)).join(''),
     user: brief.text,
+    shorterUsers: brief.shorter,
     replySchema: briefReplySchema(question, [...replyFields, ...additions.flatMap(({ fields }) => fields)]),
     // The rules wait no longer for steps, but they have no substitute for them, so a late reply is still worth having.
     timeoutMs: Math.max(planTimeoutMsOf(options), (question.stepKinds && options.ask?.perQuestion.timeMs) ?? 0),
