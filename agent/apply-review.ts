@@ -49,12 +49,12 @@ export function journalAcceptances(
   }
 }
 
-function acceptanceOf({ name, hash, by, at, workload, text }: AcceptedText, nowMs: number) {
+function acceptanceOf({ name, hash, by, at, workload, text, kept }: AcceptedText, nowMs: number) {
   const why = workload
     ? templated(phrase('{0} accepted the command {1} for {2} at {3}: {4}'), by, name, workload, at, text)
     : templated(phrase('{0} accepted {1} at {2}: {3}'), by, name, at, text);
   return {
     ...createControlRecord(workload ? 'command-accepted' : 'setting-accepted', nowMs, why),
-    command: { name, hash },
+    command: { name, hash, ...(kept && { kept }) },
   };
 }

@@ -5,17 +5,17 @@ import type { Operator } from '../model/plans/approval.ts';
 import { createControlRecord } from '../model/record.ts';
 import { type Statement, statement, templated } from '../model/statement.ts';
 import { keepStateOf } from './knowledge/cures.ts';
-import type { AgentStateForPlanner } from './plan/planner-scope.ts';
+import type { Knowledge } from './knowledge/knowledge-types.ts';
 import type { StepLog } from './step-log.ts';
 
 /** Notes that the repair which ended an incident should be kept. It accepts nothing; the owner does that in `homeostat review`. */
 export function queueRepairForReview(
-  { knowledge, guard }: Pick<AgentStateForPlanner, 'knowledge' | 'guard'>,
+  { knowledge }: { readonly knowledge: Knowledge },
   log: StepLog,
   { incidentId, person }: { readonly incidentId: IncidentId; readonly person: Operator },
   nowMs: number,
 ): CommandResult<Statement> {
-  const state = keepStateOf(knowledge, guard.policy.customActions ?? [], incidentId);
+  const state = keepStateOf(knowledge, incidentId);
   if (state === 'none')
     return {
       ok: false,

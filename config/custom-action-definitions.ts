@@ -8,7 +8,7 @@ import { stepText } from '../model/actions/repair-steps.ts';
 import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
 import type { DeclaredAction } from './commands/declared-actions.ts';
-import { type CustomActionDeclaration, fillParameters, undoDeclarationOf } from './custom-actions.ts';
+import { fillParameters, undoDeclarationOf } from './custom-actions.ts';
 
 const timeoutMsDefault = 60_000;
 
@@ -23,13 +23,13 @@ export function customActionDefinitions(all: readonly DeclaredAction[] = []): Cu
 /** The definition of one declaration, without its undo. */
 export function customActionDefinition(declaration: DeclaredAction): CustomUndoDefinition {
   const { name, workload, http, exec, instances = 'all', params = {}, verify = [], purpose } = declaration;
-  const { deletes, keptFrom, measured, steps, stepOf } = declaration;
+  const { deletes, keptFrom, steps, stepOf } = declaration;
   return {
     name: `custom.${name}`,
     hash: createHash('sha256').update(JSON.stringify(declaration)).digest('hex'),
     workload,
     kind: http ? 'http' : (exec ?? steps) ? 'exec' : 'signal',
-    command: steps && !exec ? withoutSecrets(steps.map(stepText).join('; ')) : commandTextOf(declaration),
+    command: commandTextOf(declaration),
     place: (['container', 'user', 'workdir'] as const).flatMap((key) =>
       declaration[key] ? `${key}: ${declaration[key]}` : [],
     ),
@@ -41,20 +41,21 @@ export function customActionDefinition(declaration: DeclaredAction): CustomUndoD
     for: declaration.for ?? [],
     timeoutMs: declaration.timeout ?? timeoutMsDefault,
     ...(purpose && { repair: { purpose: withoutSecrets(purpose), deletes: deletes ? withoutSecrets(deletes) : null,
-...(keptFrom && { keptFrom }), ...(measured && { measured: measured.map((text) => withoutSecrets(text)) }), ...(steps && { steps }), ...(stepOf && { stepOf }) } }),
+...(keptFrom && { keptFrom }), ...(steps && { steps }), ...(stepOf && { stepOf }) } }),
   };
 }
 
 /** Double quotes keep the strings of an SQL statement readable. */
 const quoted = (word: string) => (word.includes("'") && !/["$`\\!]/.test(word) ? `"${word}"` : shellQuote(word));
 
-type Runnable = Pick<CustomActionDeclaration, 'signal' | 'exec' | 'http'>;
+type Runnable = Pick<DeclaredAction, 'signal' | 'exec' | 'http' | 'steps'>;
 
 /** What a declaration runs, for display: without secrets, and with a mark for each parameter. */
 export const commandTextOf = (declaration: Runnable): string => withoutSecrets(commandOf(declaration));
 
-function commandOf({ signal = '', exec, http }: Runnable): string {
+function commandOf({ signal = '', exec, http, steps }: Runnable): string {
   if (exec) return exec.map((word) => (typeof word === 'string' ? quoted(word) : parameterMark(word.param))).join(' ');
+  if (steps) return steps.map(stepText).join('; then ');
   if (!http) return signal;
   const body = JSON.stringify(fillParameters(http.body, parameterMark))?.replace(/"(‹\w+›)"/g, '$1');
   return [http.method, http.url, body].filter(Boolean).join(' ');

@@ -16,6 +16,7 @@ import type { Rollout } from './patching/rollout.ts';
 import type { Plan } from './plan.ts';
 import type { Approval, Operator } from './plans/approval.ts';
 import type { MenuChoice, ModelAdvice } from './plans/brief.ts';
+import type { KeptRepair } from './actions/repair-steps.ts';
 import type { IncidentOptions, ManualRepair } from './plans/moves.ts';
 import type { KeptFact } from './plans/plan-evidence.ts';
 import type { FailurePrediction, Forecast } from './prediction/forecast.ts';
@@ -82,7 +83,7 @@ export interface ControlRecord {
   readonly mode: AgentMode | null;
   readonly untilMs: number | null;
   /** The name of the command, role, path or profile, and the hash to which its acceptance is bound. */
-  readonly command?: { readonly name: string; readonly hash: string };
+  readonly command?: { readonly name: string; readonly hash: string; readonly kept?: KeptRepair };
   /** How far the clock was stepped; negative if it was set back. */
   readonly stepMs?: number;
   /** Policy limits that an operator lifted for this incident until `untilMs`. */

@@ -1,4 +1,3 @@
-import type { CustomActionDefinition } from '../../model/actions/custom-action.ts';
 import { type RepairStep, stepText } from '../../model/actions/repair-steps.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { IncidentId } from '../../model/entity.ts';
@@ -25,8 +24,6 @@ export interface Cure {
   /** What it changed. */
   readonly targets: readonly ActionSpec['target'][];
 }
-
-type Actions = readonly CustomActionDefinition[];
 
 export const hasDroppedWork = ({ outcome }: Decision): boolean => outcome !== null && 'dropped' in outcome;
 
@@ -79,26 +76,27 @@ export const stepTextsOf = ({ steps }: Plan): string[] =>
     return step ? stepText(step) : formatAction(action);
   });
 
-const keptActionOf = (actions: Actions, id: IncidentId): CustomActionDefinition | undefined =>
-  actions.findLast(({ repair }) => repair?.keptFrom === id && repair.stepOf === undefined);
+/** The repairs that the owner has kept and that are accepted now, the newest last. */
+const keptRepairsOf = ({ controls, acceptedCommands }: Knowledge) =>
+  controls.flatMap(({ command }) =>
+    command?.kept && acceptedCommands.get(command.name) === command.hash ? { ...command.kept, name: command.name } : [],
+  );
 
 /** Null if nobody has told the agent, and it has not seen, what ended the incident. */
-export function cureOf(knowledge: Knowledge, actions: Actions, incidentId: IncidentId): Cure | null {
+export function cureOf(knowledge: Knowledge, incidentId: IncidentId, allKept = keptRepairsOf(knowledge)): Cure | null {
   const incident = knowledge.incidents.get(incidentId);
-  const kept = keptActionOf(actions, incidentId);
+  const kept = allKept.findLast((one) => one.incidentId === incidentId);
   const known = {
     incidentId,
     endedAtMs: (incident ?? knowledge.oldIncidents.get(incidentId))?.resolvedAtMs ?? incident?.atMs ?? 0,
     cause: incident?.causeTitle ?? incident?.title ?? null,
-    keptAs: kept?.name.replace(/^custom\./, '') ?? null,
+    keptAs: kept?.name ?? null,
   };
   const plan = endingDecisionOf(knowledge, incidentId)?.plan;
   const isWritten = plan !== undefined && isWrittenPlan(plan);
-  if (kept?.repair && !isWritten) {
-    const { workload, command, repair } = kept;
-    const steps = repair.measured ?? repair.steps?.map(stepText) ?? [`run in ${workload}: ${command}`];
-    const targets = [{ kind: 'workload', id: workload }] as const;
-    return { ...known, cause: verbatimStatement(repair.purpose), steps, by: 'hand', targets };
+  if (kept && !isWritten) {
+    const targets = [{ kind: 'workload', id: kept.workload }] as const;
+    return { ...known, cause: verbatimStatement(kept.purpose), steps: kept.text, by: 'hand', targets };
   }
   if (plan !== undefined)
     return {
@@ -115,15 +113,16 @@ export function cureOf(knowledge: Knowledge, actions: Actions, incidentId: Incid
 }
 
 /** The cures of the incidents that ended before this time, the newest first. */
-export function curesBefore(knowledge: Knowledge, actions: Actions, beforeMs: number): Cure[] {
+export function curesBefore(knowledge: Knowledge, beforeMs: number): Cure[] {
+  const kept = keptRepairsOf(knowledge);
   const ids = new Set([
     ...knowledge.incidents
       .values()
       .filter(({ resolvedAtMs }) => resolvedAtMs !== null && resolvedAtMs <= beforeMs)
       .map(({ id }) => id),
-    ...actions.flatMap(({ repair }) => (repair?.keptFrom && knowledge.oldIncidents.get(repair.keptFrom)?.id) || []),
+    ...kept.map(({ incidentId }) => incidentId).filter((id) => knowledge.oldIncidents.has(id)),
   ]);
-  return [...ids].flatMap((id) => cureOf(knowledge, actions, id) ?? []).sort((a, b) => b.endedAtMs - a.endedAtMs);
+  return [...ids].flatMap((id) => cureOf(knowledge, id, kept) ?? []).sort((a, b) => b.endedAtMs - a.endedAtMs);
 }
 
 /** Who has queued an incident's repair for review. */
@@ -133,10 +132,9 @@ export const keepRequestOf = ({ controls }: Knowledge, id: IncidentId): ControlR
 /** Whether a written repair ended the incident, and how far the owner has got with keeping it. */
 export function keepStateOf(
   knowledge: Knowledge,
-  actions: Actions,
   id: IncidentId,
 ): 'none' | 'keepable' | 'queued' | 'kept' {
-  if (keptActionOf(actions, id) !== undefined) return 'kept';
+  if (keptRepairsOf(knowledge).some(({ incidentId }) => incidentId === id)) return 'kept';
   const plan = endingDecisionOf(knowledge, id)?.plan;
   if (plan === undefined || !isWrittenPlan(plan) || repairStepsOf(plan) === null) return 'none';
   return keepRequestOf(knowledge, id) ? 'queued' : 'keepable';

@@ -1,4 +1,3 @@
-import type { CustomActionDefinition } from '../../model/actions/custom-action.ts';
 import { isCustomAction } from '../../model/actions.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -19,15 +18,14 @@ const sharedWordsMin = 0.3;
 /** The earlier incident that this one repeats, with its cure. */
 export function earlierCureOf(
   knowledge: Knowledge,
-  actions: readonly CustomActionDefinition[],
   incident: Incident,
 ): Cure | null {
   const offer = incident.decisionIds
     .flatMap((id) => knowledge.decisions.get(id)?.plan ?? [])
     .findLast((plan) => !isPageOnlyPlan(plan) && !isReadingPlan(plan));
   const origin = offer && originOf(knowledge, offer);
-  if (origin !== undefined && origin !== incident.id) return cureOf(knowledge, actions, origin);
-  const cures = curesBefore(knowledge, actions, incident.openedAtMs);
+  if (origin !== undefined && origin !== incident.id) return cureOf(knowledge, origin);
+  const cures = curesBefore(knowledge, incident.openedAtMs);
   if (offer === undefined || !isWrittenPlan(offer))
     return cures.find(({ incidentId }) => resembles(knowledge, incidentId, incident)) ?? null;
   // Different faults of one service often look alike from outside. What the model says and writes tells them apart.

@@ -269,6 +269,7 @@ function applyControl(knowledge: Knowledge, record: ControlRecord): void {
   if (record.command !== undefined) {
     if (record.event.endsWith('-accepted')) knowledge.acceptedCommands.set(record.command.name, record.command.hash);
     else knowledge.acceptedCommands.delete(record.command.name);
+    if (record.command.kept !== undefined) knowledge.controls.push(record);
     return;
   }
   if (record.fact !== undefined) {

@@ -2,6 +2,7 @@ import type { ReviewedOptions } from '../../agent/apply-review.ts';
 import type { AcceptedText } from '../../agent/core.ts';
 import type { Playbook } from '../../agent/plan/playbooks/playbook.ts';
 import { listCommands } from '../../config/commands/acceptance.ts';
+import { keptRepairOf } from '../../config/commands/kept-repair.ts';
 import type { Config } from '../../config/config.ts';
 import { commandTextOf } from '../../config/custom-action-definitions.ts';
 import { usableProfiles } from '../../config/profile-files.ts';
@@ -48,7 +49,9 @@ export function reviewReloadOf(
   const options = reviewedOptionsOf(config, withRepairPlaybooks(playbooks, config, actions, integrations), sources);
   const ofCommands = listCommands(commands).flatMap(({ entry }) => {
     const { name, workload, accepted } = entry;
-    return accepted ? { ...accepted, name, workload, text: commandTextOf(entry) } : [];
+    const repair = commands.repairs.find((one) => one === entry);
+    const kept = repair && keptRepairOf(repair);
+    return accepted ? { ...accepted, name, workload, text: commandTextOf(entry), ...(kept && { kept }) } : [];
   });
   return { options: { ...options, waitingCommands: waiting }, accepted: [...ofCommands, ...signedSettingsOf(config)] };
 }

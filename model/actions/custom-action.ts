@@ -76,9 +76,8 @@ interface CustomActionFields {
   readonly repair?: {
     readonly purpose: string;
     readonly deletes: string | null;
-    /** The incident from which the owner kept it, and the steps that ended that incident, if they were others. */
+    /** The incident from which the owner kept it. */
     readonly keptFrom?: IncidentId;
-    readonly measured?: readonly string[];
     /** Set if the repair is more than this one command. */
     readonly steps?: readonly RepairStep[];
     /** It is a later step of this repair, and is not offered by itself. */

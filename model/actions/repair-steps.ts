@@ -1,3 +1,4 @@
+import type { IncidentId } from '../entity.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
 import { parameterMark } from './custom-action.ts';
 
@@ -22,6 +23,15 @@ export type RepairStep =
   /** A null value removes the variable. */
   | (Place & { readonly variable: string; readonly value: string | null })
   | (Place & { readonly file: string; readonly before: string; readonly after: string; readonly restarts: boolean });
+
+/** What the journal says about an accepted repair that was kept from an incident. */
+export interface KeptRepair {
+  readonly incidentId: IncidentId;
+  readonly workload: string;
+  readonly purpose: string;
+  /** The steps that ended that incident. */
+  readonly text: readonly string[];
+}
 
 export const isCommandStep = (step: RepairStep): step is CommandStep => 'exec' in step;
 

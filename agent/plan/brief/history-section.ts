@@ -7,8 +7,6 @@ import { formatAction } from '../../../model/text.ts';
 import { appliedStepsOf } from '../../knowledge/attempts.ts';
 import { type Cure, curesBefore, stepTextsOf } from '../../knowledge/cures.ts';
 import { resembles } from '../../knowledge/earlier-cure.ts';
-import type { AgentStateForPlanner } from '../planner-scope.ts';
-import type { BriefSources } from './sources.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { ago, inTurns, listed } from './figures.ts';
 import { runbookFacts } from './runbooks.ts';
@@ -74,12 +72,11 @@ function describeAttempt(scope: BriefScope, decision: Decision): string | null {
 /** The newest cures of earlier incidents of these workloads, those with the same symptoms first. Commands are quoted whole. */
 function earlierCures(scope: BriefScope): string[] {
   const { incident, onsetMs, topology } = scope;
-  // A scan has no policy.
-  const { knowledge, guard }: BriefSources & Partial<Pick<AgentStateForPlanner, 'guard'>> = scope.agent;
+  const { knowledge } = scope.agent;
   const concerns = (target: EntityRef) =>
     scope.concerns({ ...target, id: idNamed([topology.inventory], target.kind, target.id) ?? target.id });
   const isAlike = ({ incidentId }: Cure) => incident !== null && resembles(knowledge, incidentId, incident);
-  const cures = curesBefore(knowledge, guard?.policy.customActions ?? [], Math.max(onsetMs, incident?.openedAtMs ?? 0))
+  const cures = curesBefore(knowledge, Math.max(onsetMs, incident?.openedAtMs ?? 0))
     .filter(({ targets }) => targets.some(concerns))
     .filter(({ targets }) => targets.every((one) => one.kind === 'resource' || scope.mayRead(one) || concerns(one)))
     .sort((a, b) => Number(isAlike(b)) - Number(isAlike(a)));
