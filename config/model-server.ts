@@ -35,7 +35,7 @@ export const llmServerSettings = {
     .min(2_048)
     .optional()
     .describe(
-      'context window that prompts must fit; 4096 for an `http` address, 32768 for `https`, and with `investigate: always` for any port but Ollama’s',
+      'context window that prompts must fit; 4096 for an `http` address, 32768 for `https`, and for a brief or with `investigate: always` for any port but Ollama’s',
     ),
   tools: z.boolean().optional().describe('`false` for a model without tool calling'),
   promptCache: z

@@ -43,11 +43,22 @@ export async function checkLlm(llm: LlmConfig | null): Promise<IntegrationCheckF
     finding('ok', `${where}: ${abilities.join('; ')}`),
     ...[...dialect.adaptations].flatMap(([name, reason]) => adapted(name, redactText(reason), probed) ?? []),
     ...(truncatedTo === null ? [] : [truncated]),
+    ...(llm.plans && dialect.briefContextTokens < wholeBriefTokens ? [shortBriefs(dialect.briefContextTokens)] : []),
     ...(llm.plans ? [await checkBriefs(llm)] : []),
     ...(llm.investigate ? await checkInvestigation(llm) : []),
     ...(expectsDrafts(llm) ? [finding('WARN', notPlanning(), howToPlan())] : []),
   ];
 }
+
+/** A whole brief, its instructions and the reply. */
+const wholeBriefTokens = 10_000;
+
+const shortBriefs = (tokens: number) =>
+  finding(
+    'WARN',
+    t`a long brief is shortened to fit a context of ${tokens} tokens, so the model may miss the cause`,
+    t`give the server a context of 16384 tokens or more (OLLAMA_CONTEXT_LENGTH, --ctx-size, --max-model-len), and set llm.contextTokens to it`,
+  );
 
 const notPlanning = () => t`the model plans no repair by itself, because llm.plans is not true`;
 const howToPlan = () => t`read in docs/guides/language-model.md what a brief contains, and then set llm.plans: true`;
@@ -146,6 +157,8 @@ function adapted(
         t`set llm.maxOutputTokens: ${reason}, or lower llm.reasoningEffort`,
       );
     case 'limit-renamed':
+    case 'limit-lowered':
+    case 'no-bounds':
     case 'no-schema':
     case 'no-stream':
     case 'no-stream-usage':

@@ -105,10 +105,10 @@ export const kubernetesIntegration: Integration<typeof settings> = {
   },
   inspector: (given, { pathOf }) => ({
     exec: async (...request) => (await import('./queries.ts')).execInPod(accessOf(given, pathOf), ...request),
-    async setup(...request) {
+    async setup(instance, signal) {
       const { connectToKubernetes } = await import('../shared/kube-connect.ts');
       const api = await connectToKubernetes(accessOf(given, pathOf));
-      return (await import('./pod-setup.ts')).readPodSetup(api, ...request);
+      return (await import('./pod-setup.ts')).readPodSetup(api, instance, signal);
     },
     mayExec: ({ id }) => given.grantedNamespaces?.some((namespace) => id.startsWith(`${namespace}/`)) ?? true,
     logs: async (...request) => (await import('./queries.ts')).podLogsSince(accessOf(given, pathOf), ...request),

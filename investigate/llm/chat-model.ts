@@ -21,6 +21,7 @@ export function createChatLanguageModel(options: ChatModelOptions, time: ClockAn
     const {
       system,
       user,
+      shorterUsers,
       replySchema,
       timeoutMs,
       maxCompletionTokens,
@@ -35,7 +36,7 @@ export function createChatLanguageModel(options: ChatModelOptions, time: ClockAn
     client ??= new LlmClient(options, time);
     const messages = [new SystemMessage(system), new HumanMessage(user)];
     const call = { messages, schema: replySchema, outputTokens: maxCompletionTokens, timeoutMs, tokensMax };
-    const attempt = await requestCompletion(client, call);
+    const attempt = await requestCompletion(client, { ...call, shorterUsers });
     const { inputTokens: promptTokens = 0, outputTokens: completionTokens = 0 } = attempt.usage ?? {};
     const spent = { model, promptTokens, completionTokens };
     if (!attempt.ok) return { ok: false, code: attempt.code, message: attempt.reason, ...spent } as const;

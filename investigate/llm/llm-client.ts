@@ -2,8 +2,8 @@ import type { BaseChatModel } from '@langchain/core/language_models/chat_models'
 import { type AIMessage, type BaseMessage, SystemMessage, type UsageMetadata } from '@langchain/core/messages';
 import type { Clock, Timer } from '../../agent/ports.ts';
 import type { LlmServerConfig } from '../../config/model-server.ts';
-import { extractJsonFromLlmReply, stripLlmReasoning } from '../../model/investigation/reply-json.ts';
 import { sum } from '../../model/statistics.ts';
+import { tryParseJson } from '../../model/strings/json.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
 import { LlmHttpExchange } from './exchange.ts';
 import { LlmFailure, LlmHttpError } from './failure.ts';
@@ -11,6 +11,7 @@ import { isUnknownModel, offeredModels } from './offered-models.ts';
 import { langChainModel } from './providers.ts';
 import type { LlmCall } from './request-body.ts';
 import { LlmServerCompatibility } from './server-compatibility.ts';
+import { answerTextOf, stopOf } from './stop-reasons.ts';
 
 export interface ClockAndTimer {
   readonly clock: Clock;
@@ -53,6 +54,14 @@ const compatibilityTtlMs = 3_600_000;
 /** Caps `Retry-After` at one hour, so that a single response cannot disable the LLM indefinitely. */
 const pauseMsMax = 3_600_000;
 const transient = /^(HTTP_(408|429|5\d\d)|NO_ANSWER)$/;
+
+/** How often an unchanged request is worth repeating after a failure that may be temporary. */
+export function repeatsAfter({ code, reason }: FailedLlmAttempt): number {
+  // An account without credit is refused with 429 too.
+  if (code === 'HTTP_429' && /\b(billing|credit|insufficient_quota)\b/i.test(reason)) return 0;
+  if (/^HTTP_(429|50[234]|529)$/.test(code) || /overloaded/i.test(reason)) return 5;
+  return /^(HTTP_(408|500)|REPLY_OFF_SCHEMA|REPLY_BROKEN_OFF)$/.test(code) ? 2 : 0;
+}
 
 /** Client for one LLM server. Every failure is returned as an attempt with an error code. */
 export class LlmClient {
@@ -104,7 +113,8 @@ export class LlmClient {
       const model = await langChainModel(this.server, compatibility.api, exchange.fetch);
       const message = (await invoke(model, messagesOf(call, compatibility))) as AIMessage;
       message.additional_kwargs.received = exchange.received;
-      return attemptOf(message, call, compatibility);
+      const attempt = attemptOf(message, call, compatibility);
+      return attempt.ok ? attempt : { ...attempt, reason: exchange.redacted(attempt.reason) };
     } catch (error) {
       const [firstLine = ''] = String((error as Error).message).split('\n');
       const failure = exchange.failure ?? new LlmFailure('NO_ANSWER', firstLine, exchange.sent !== '');
@@ -147,23 +157,44 @@ function messagesOf({ messages, schema }: LlmCall, compatibility: LlmServerCompa
   return [new SystemMessage(`${system!.text}\nThe JSON Schema of your reply: ${JSON.stringify(schema)}`), ...rest];
 }
 
-function attemptOf(
-  message: AIMessage,
-  { messages, outputTokens }: LlmCall,
-  compatibility: LlmServerCompatibility,
-): LlmAttempt {
-  const usage = usageOf(message);
-  const text = stripLlmReasoning(message.text);
-  const { finish_reason, stop_reason, status } = message.response_metadata as Record<string, unknown>;
-  const isCut = finish_reason === 'length' || stop_reason === 'max_tokens' || status === 'incomplete';
-  if (!isCut || (message.tool_calls?.length ?? 0) > 0 || extractJsonFromLlmReply(text) !== undefined)
-    return { ok: true, message, text, usage };
-  // Raise the token limit only if the visible text is short, which means that reasoning used up the tokens. A model
-  // that repeats itself would fill any limit.
-  const mayGrow = text.length < outputTokens && compatibility.raiseLimit(outputTokens, llmMessageBytes(messages));
-  const reason = `the reply reached its limit of ${outputTokens} tokens (llm.maxOutputTokens)`;
-  return { ok: false, code: 'REPLY_TRUNCATED', reason, retry: mayGrow ? 'adapted' : null, usage };
+/** A reply is used only if the model read the whole prompt, and came to its end by itself. */
+function attemptOf(message: AIMessage, call: LlmCall, compatibility: LlmServerCompatibility): LlmAttempt {
+  const { messages, outputTokens } = call;
+  const [usage, text, { kind, said }] = [usageOf(message), answerTextOf(message), stopOf(message)];
+  const failed = (code: string, reason: string, retry: FailedLlmAttempt['retry']) =>
+    ({ ok: false, code, reason, retry, usage }) as const;
+  // A server may drop the reasoning that is sent back, so only the other messages show how much it should have read.
+  const sentBytes = llmMessageBytes(messages.filter(({ type }) => type !== 'ai'));
+  if (!call.measuresContext && usage && compatibility.learnCutPrompt(sentBytes, usage.inputTokens))
+    return failed('PROMPT_TRUNCATED', compatibility.adaptations.get('context') ?? '', 'adapted');
+  // Some models go on with white space after their JSON. Chat Completions' cut tool calls have been dropped already.
+  const isWhole = (message.tool_calls?.length ?? 0) > 0 ? compatibility.api === 'chat' : isJsonObject(text);
+  if (kind === 'finished' || (kind === 'limit' && isWhole)) return { ok: true, message, text, usage };
+  switch (kind) {
+    case 'limit': {
+      // Raise the token limit only if the visible text is short, which means that reasoning used up the tokens. A model
+      // that repeats itself would fill any limit.
+      const mayGrow = text.length < outputTokens && compatibility.raiseLimit(outputTokens, llmMessageBytes(messages));
+      const reason = `the reply reached its limit of ${outputTokens} tokens (llm.maxOutputTokens)`;
+      return failed('REPLY_TRUNCATED', reason, mayGrow ? 'adapted' : null);
+    }
+    case 'context': {
+      const reason = `the reply reached the end of the model's context (${said})`;
+      const tokens = usage ? usage.inputTokens + usage.outputTokens : Number.NaN;
+      return failed('REPLY_TRUNCATED', reason, compatibility.shrink(tokens, reason) ? 'adapted' : null);
+    }
+    case 'refused':
+      return failed('REPLY_REFUSED', `the model refused to answer (${said})`, null);
+    case 'filtered':
+      return failed('REPLY_FILTERED', `the provider's content filter stopped the reply (${said})`, null);
+    case 'off-schema':
+      return failed('REPLY_OFF_SCHEMA', `the provider found that the reply breaks its schema (${said})`, 'transient');
+    case 'broken-off':
+      return failed('REPLY_BROKEN_OFF', `the provider ended the reply early (${said})`, 'transient');
+  }
 }
+
+const isJsonObject = (text: string): boolean => text.trimStart().startsWith('{') && tryParseJson(text) !== undefined;
 
 /** Extracts token usage. Gemini includes reasoning tokens only in the total. */
 function usageOf(message: AIMessage): TokenUsage | null {

@@ -14,6 +14,8 @@ export interface LlmCall {
   readonly outputTokens: number;
   /** Stream the reply, so that a proxy does not close the connection as idle during a long reply. */
   readonly streams?: boolean;
+  /** The prompt may be too long on purpose, so a reply to a part of it is returned too. */
+  readonly measuresContext?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -31,7 +33,8 @@ export function llmRequestBody(
   const offersTools = Array.isArray(tools) && tools.length > 0;
   const configured = dialect.has('no-effort') ? undefined : server.reasoningEffort;
   const effort = offersTools && dialect.api === 'chat' && dialect.has('no-reasoning') ? 'none' : configured;
-  const schema = call.schema && !dialect.has('no-schema') ? portableSchema(call.schema, dialect.api) : undefined;
+  const keepsBounds = dialect.api !== 'anthropic' && !dialect.has('no-bounds');
+  const schema = call.schema && !dialect.has('no-schema') ? portableSchema(call.schema, keepsBounds) : undefined;
   // Writing to the cache costs more, so it pays only where a tool's result will continue the prompt.
   const isCached = server.promptCache && dialect.api === 'anthropic' && offersTools && !dialect.has('no-cache');
   return {
@@ -106,19 +109,19 @@ function restoreRawReplies(
 const bounds = /^(minimum|maximum|multipleOf|minLength|maxLength|minItems|maxItems)$/;
 
 /**
- * Adapts a JSON Schema to provider limits. Adds a type to each `enum`, as OpenAI's strict mode requires. Removes bounds
- * for Anthropic, which rejects them; the caller checks them in the reply.
+ * Adapts a JSON Schema to provider limits. Adds a type to each `enum`, as OpenAI's strict mode requires. Anthropic
+ * rejects bounds, and Gemini too many of them; the caller checks them in the reply.
  */
-function portableSchema(schema: unknown, api: LlmApi): unknown {
-  if (Array.isArray(schema)) return schema.map((one) => portableSchema(one, api));
+function portableSchema(schema: unknown, keepsBounds: boolean): unknown {
+  if (Array.isArray(schema)) return schema.map((one) => portableSchema(one, keepsBounds));
   if (typeof schema !== 'object' || schema === null) return schema;
   const { enum: values } = schema as JsonSchema;
   const isText = Array.isArray(values) && values.every((one) => typeof one === 'string');
   const entries = Object.entries(schema).filter(
-    ([key, value]) => api !== 'anthropic' || typeof value !== 'number' || !bounds.test(key),
+    ([key, value]) => keepsBounds || typeof value !== 'number' || !bounds.test(key),
   );
   return {
     ...(isText && { type: 'string' }),
-    ...Object.fromEntries(entries.map(([key, value]) => [key, portableSchema(value, api)])),
+    ...Object.fromEntries(entries.map(([key, value]) => [key, portableSchema(value, keepsBounds)])),
   };
 }

@@ -11,6 +11,8 @@ export type LlmRequestAdaptation =
   | 'responses-api'
   | 'limit-renamed'
   | 'limit-raised'
+  | 'limit-lowered'
+  | 'no-bounds'
   | 'no-schema'
   | 'no-temperature'
   | 'no-effort'
@@ -24,6 +26,11 @@ const overflowPattern =
   /context[ _](size|length|window|limit)|prompt is too long|too many (input )?tokens|exceeds the maximum number of tokens/i;
 const contextSizePattern =
   /context[ _](?:size|length|window|limit)\D{1,12}(\d{3,})|> (\d{3,}) maximum|allowed \((\d{3,})\)/i;
+/** How OpenAI, Anthropic and DeepSeek name the largest limit that a reply may have. */
+const outputCapPattern =
+  /supports at most (\d{3,}) completion|> (\d{3,}), which is the maximum allowed number of output|max_tokens is \[1, (\d{3,})\]/;
+/** Gemini says no more than this about a schema that is too complex for it. */
+const unnamedArgumentPattern = /^Request contains an invalid argument|"status": ?"INVALID_ARGUMENT"/;
 const toolsRefusedPattern =
   /support (for )?(tool|function)|\b(tools?|function)( calling| calls| use)?['"`]? (is |are )?(not (supported|enabled|allowed)|unsupported)|(unsupported|unknown|unrecognized)[\w ]*:? ['"`]?tools\b|enable-auto-tool-choice|tools param requires/i;
 
@@ -42,6 +49,10 @@ const optionalFeatures: readonly (readonly [LlmRequestAdaptation, named: RegExp,
 
 const hostedContextTokens = 32_768;
 const ollamaPort = '11434';
+/** Room for reasoning in the first request: a reply that is cut off and repeated rarely fits the timeout. */
+const reasoningTokens = 4_096;
+/** No reply fits into less. */
+const replyTokensMin = 256;
 /** Larger reply limits, in tokens. They are tried in order when a model uses up its limit on reasoning. */
 const raisedLimits = [4_096, 16_384];
 /**
@@ -49,6 +60,8 @@ const raisedLimits = [4_096, 16_384];
  * until this bound is reached.
  */
 const bytesPerTokenMin = 1.6;
+/** No tokenizer takes a prompt of ours at `rate` bytes a token. A count below `tokensMin` may be a gateway's placeholder. */
+const cutPrompt = { tokensMin: 1_000, slackTokens: 8, rate: 6.5, rateIfRound: 4.4 };
 
 /**
  * Learns which request features an LLM server accepts. "OpenAI-compatible" servers differ, so when a server rejects a
@@ -62,6 +75,7 @@ export class LlmServerCompatibility {
   /** JSON with ids and numbers takes about 3 bytes per token. Lowered if the server counts more tokens. */
   #bytesPerToken = 3;
   #raisedLimit = 0;
+  #outputCap = Number.POSITIVE_INFINITY;
 
   constructor(server: LlmServerConfig) {
     this.#server = server;
@@ -77,7 +91,7 @@ export class LlmServerCompatibility {
   }
 
   /** A small local model is left out, because one that repeats itself fills any limit. */
-  get mayReason(): boolean {
+  get #mayReason(): boolean {
     const { reasoningEffort } = this.#server;
     return reasoningEffort === undefined ? this.contextTokens >= hostedContextTokens : reasoningEffort !== 'none';
   }
@@ -101,13 +115,38 @@ export class LlmServerCompatibility {
     return Math.floor(0.7 * this.contextTokens * this.#bytesPerToken);
   }
 
+  /**
+   * The same for a brief, which loses much by being shortened. Only Ollama is assumed to be small: other servers refuse a
+   * prompt that is too long, and a reply to a cut prompt is discarded.
+   */
+  get briefContextTokens(): number {
+    const isOllama = new URL(this.#server.baseUrl).port === ollamaPort;
+    return this.#knownContextTokens ?? (isOllama ? this.contextTokens : hostedContextTokens);
+  }
+
+  /** The room for a brief with its instructions. The reply gets up to a quarter of the context. */
+  briefBytesMax(replyTokens: number): number {
+    const { briefContextTokens: tokens } = this;
+    return Math.floor((tokens - Math.min(this.#server.maxOutputTokens ?? replyTokens, tokens / 4)) * this.#bytesPerToken);
+  }
+
+  /** Whether a prompt is known to leave no room for a reply. */
+  overflows(promptBytes: number): boolean {
+    return promptBytes / this.#bytesPerToken + replyTokensMin > (this.#knownContextTokens ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The first limit of a reply that is expected to have `wanted` tokens. Anthropic advises twice that, beside the reasoning. */
+  firstLimit(wanted: number): number {
+    return this.#mayReason ? 2 * wanted + reasoningTokens : wanted;
+  }
+
   /** The token limit for a reply whose visible text needs `wanted` tokens. */
   outputTokens(wanted: number, promptBytes: number): number {
     const limit = this.#server.maxOutputTokens ?? Math.max(wanted, this.#raisedLimit);
     // vLLM refuses a request whose prompt and limit together exceed the context.
     const availableTokens =
       (this.#knownContextTokens ?? Number.POSITIVE_INFINITY) - Math.ceil(promptBytes / this.#bytesPerToken);
-    return Math.min(limit, Math.max(availableTokens, 256));
+    return Math.min(limit, this.#outputCap, Math.max(availableTokens, replyTokensMin));
   }
 
   /** Raises the reply limit after reasoning has used up `limit`. Returns whether the next request gets more tokens. */
@@ -124,7 +163,13 @@ export class LlmServerCompatibility {
    */
   learn({ status, parameter, message }: LlmHttpError, sent: string, reason: string): boolean {
     if (![400, 404, 413, 422, 500, 501].includes(status)) return false;
-    if (overflowPattern.test(message)) return this.#shrink(message, reason);
+    const numberIn = (pattern: RegExp) => Number(pattern.exec(message)?.slice(1).find(Boolean) ?? Number.NaN);
+    if (numberIn(outputCapPattern) < this.#outputCap) {
+      this.#outputCap = numberIn(outputCapPattern);
+      this.adaptations.set('limit-lowered', reason);
+      return true;
+    }
+    if (overflowPattern.test(message)) return this.shrink(numberIn(contextSizePattern), reason);
     const adaptation = this.#adaptationFor(`${parameter} ${message}`.trim(), sent, status);
     if (adaptation !== undefined) this.adaptations.set(adaptation, reason);
     if (adaptation === 'responses-api') this.adaptations.delete('no-reasoning');
@@ -138,6 +183,7 @@ export class LlmServerCompatibility {
     const mustReason = this.has('no-reasoning') && /reasoning_effort/.test(errorText);
     const wantsResponses = this.api === 'chat' && (mustReason || /\/responses\b|Responses API/.test(errorText));
     const mayNotReason = offersTools && /reasoning_effort/.test(errorText) && /\bnone\b/.test(errorText);
+    const mayBeSchema = status === 400 && unnamedArgumentPattern.test(errorText) && sent.includes('"json_schema"');
     const candidates: (LlmRequestAdaptation | false)[] = [
       // Try turning off reasoning before switching to the Responses API, because a gateway may serve only the
       // configured endpoint.
@@ -148,14 +194,39 @@ export class LlmServerCompatibility {
       ...optionalFeatures.map(
         ([name, named, field]) => status < 500 && named.test(errorText) && field.test(sent) && name,
       ),
+      mayBeSchema && /"max(Items|Length)":/.test(sent) && 'no-bounds',
+      mayBeSchema && 'no-schema',
     ];
     return candidates.filter((one) => one !== false).find((one) => !this.has(one));
   }
 
-  #shrink(message: string, reason: string): boolean {
-    const reportedTokens = Number(contextSizePattern.exec(message)?.slice(1).find(Boolean) ?? Number.NaN);
+  /**
+   * Whether the server has silently read only a part of a prompt, as Ollama does. Its count is then too low for the text,
+   * and mostly a power of two: the size of its context, or half of that. Later requests are shorter.
+   */
+  learnCutPrompt(promptBytes: number, readTokens: number): boolean {
+    if (this.api !== 'chat' || readTokens < cutPrompt.tokensMin) return false;
+    const [rate, round] = [promptBytes / readTokens, 2 ** Math.round(Math.log2(readTokens))];
+    const isRound = Math.abs(readTokens - round) <= cutPrompt.slackTokens;
+    const isCut =
+      (isRound && (rate > cutPrompt.rateIfRound || round === this.briefContextTokens)) ||
+      (rate > cutPrompt.rate && this.#server.baseUrl.startsWith('http:'));
+    if (!isCut) return false;
+    const read = isRound ? round : readTokens;
+    // A prompt that was not twice as long as what was read cannot have been cut to half of the context.
+    const mayBeHalf = rate > 2 * Math.min(this.#bytesPerToken, 2.5);
+    this.shrink(mayBeHalf ? 2 * read : read, `the server read only ${readTokens} tokens of a longer prompt (llm.contextTokens)`);
+    return true;
+  }
+
+  /**
+   * Makes later prompts shorter after one that was too long. Returns false if they cannot become any shorter.
+   * @param reportedTokens the size of the context; NaN if it is not known
+   */
+  shrink(reportedTokens: number, reason: string): boolean {
     const isNewLimit =
-      reportedTokens < this.contextTokens || (this.#knownContextTokens === undefined && this.#raisedLimit > 0);
+      reportedTokens < this.contextTokens ||
+      (this.#knownContextTokens === undefined && (this.#raisedLimit > 0 || reportedTokens < this.briefContextTokens));
     this.#knownContextTokens =
       reportedTokens > 0 ? Math.min(reportedTokens, this.#server.contextTokens ?? reportedTokens) : this.contextTokens;
     this.adaptations.set('context', reason);

@@ -3,7 +3,8 @@ import type { LlmConfig } from '../../config/config.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
 import type { LlmRequestStep, LlmUsage } from '../../model/investigation/investigation.ts';
 import { affordableOutputTokens, callsPerStepMax, estimatePromptTokens, exceededBudgetCode } from './budget.ts';
-import { type InvokeModel, type LlmAttempt, type LlmClient, llmMessageBytes, type TokenUsage } from './llm-client.ts';
+import { proseShare } from './fit-prompt.ts';
+import { type InvokeModel, type LlmAttempt, type LlmClient, llmMessageBytes, repeatsAfter, type TokenUsage } from './llm-client.ts';
 import type { JsonSchema } from './request-body.ts';
 import type { LlmServerCompatibility } from './server-compatibility.ts';
 
@@ -19,6 +20,8 @@ export interface LlmConversation {
   system(form: PromptOptions): string;
   /** The user message: the question and the evidence so far, shortened to fit `bytesMax`. */
   user(form: PromptOptions, bytesMax: number): string;
+  /** The user message is a brief. It gets all the room, and tools are offered only if they fit beside the whole of it. */
+  readonly startsWithBrief?: boolean;
   readonly tool: {
     readonly name: string;
     readonly description: string;
@@ -129,7 +132,7 @@ export class LlmConversationRunner {
         this.#rejected = attempt.text;
       } else if (attempt.code === 'REPLY_TRUNCATED' && attempt.retry === null && planned.offersTools && mayRepair) {
         this.#rejected = '';
-      } else if (attempt.retry === null || !hasStepsLeft || (attempt.retry !== 'adapted' && retries === retriesMax)) {
+      } else if (attempt.retry === null || !hasStepsLeft || (attempt.retry !== 'adapted' && !this.#mayRepeat(attempt, retries))) {
         throw this.end({ problem: attempt.code, reason: attempt.reason });
       } else if (attempt.retry !== 'adapted') {
         backoffMs = exponentialBackoffMs(this.#conversation.retryMs, retries++);
@@ -137,11 +140,24 @@ export class LlmConversationRunner {
     }
   }
 
+  /** A person waits for the answer to a question, but nothing can replace the reply to a brief before its deadline. */
+  #mayRepeat(attempt: LlmAttempt & { ok: false }, retries: number): boolean {
+    const { startsWithBrief, retryMs, client } = this.#conversation;
+    if (!startsWithBrief) return retries < retriesMax;
+    const hasTime = client.time.clock.nowMs() + exponentialBackoffMs(retryMs, retries) < this.#deadlineMs;
+    return hasTime && retries < repeatsAfter(attempt);
+  }
+
+  get #promptBytesMax(): number {
+    const { startsWithBrief, replyTokens: wanted = replyTokens } = this.#conversation;
+    return startsWithBrief ? this.dialect.briefBytesMax(this.dialect.firstLimit(wanted)) : this.dialect.promptBytesMax;
+  }
+
   /** Returns whether the reply is usable: it either calls tools or is a valid answer. */
   #accept({ message, text }: LlmAttempt & { ok: true }, planned: PlannedRequest): boolean {
     const calls = message.tool_calls?.length ?? 0;
     this.surplusCallIds = message.tool_calls?.slice(callsPerStepMax).map(({ id }) => id) ?? [];
-    const availableBytes = this.dialect.promptBytesMax - planned.bytes - llmMessageBytes([message]);
+    const availableBytes = this.#promptBytesMax - planned.bytes - llmMessageBytes([message]);
     // Leave a third of the remaining context for the next round.
     this.resultBytesMax = (2 * availableBytes) / 3 / Math.max(1, Math.min(calls, callsPerStepMax));
     this.text = text;
@@ -162,7 +178,9 @@ export class LlmConversationRunner {
     this.#thread = null;
     // Force a final answer by sending a schema, no tools and no earlier tool calls. `tool_choice` is not used, because
     // some servers ignore it.
-    const schemaBytes = JSON.stringify(this.#conversation.replySchema).length;
+    const { replySchema, startsWithBrief } = this.#conversation;
+    // A small server turns a schema into a grammar, which takes none of the brief's room.
+    const schemaBytes = startsWithBrief && !this.dialect.has('no-schema') ? 0 : JSON.stringify(replySchema).length;
     const form = { offersTools: false, rejected: this.#rejected };
     const last = (share: number) => this.#planned(false, this.#opening(form, schemaBytes, share), schemaBytes);
     for (const tokensMin of [replyTokens, replyTokensMin]) {
@@ -200,25 +218,31 @@ export class LlmConversationRunner {
   #withTools(history: readonly BaseMessage[]): PlannedRequest | null {
     const form = { offersTools: true, rejected: null };
     const toolBytes = Buffer.byteLength(JSON.stringify(this.#conversation.tool));
-    const { promptBytesMax } = this.dialect;
-    if (promptBytesMax - toolBytes - this.#conversation.system(form).length < factBytesMin) return null;
+    const { startsWithBrief } = this.#conversation;
+    const promptBytesMax = this.#promptBytesMax;
+    const briefBytes = startsWithBrief ? Buffer.byteLength(this.#conversation.user(form, Infinity)) : 0;
+    if (promptBytesMax - toolBytes - briefBytes - this.#conversation.system(form).length < factBytesMin) return null;
     if (this.#thread !== null) {
       const continued = this.#planned(true, [...this.#thread.opening, ...history.slice(this.#thread.from)], toolBytes);
       if (continued.bytes <= promptBytesMax) return continued;
     }
-    this.#thread = { opening: this.#opening(form, toolBytes, openingShare), from: history.length };
+    this.#thread = { opening: this.#opening(form, toolBytes, startsWithBrief ? 1 : openingShare), from: history.length };
     return this.#planned(true, this.#thread.opening, toolBytes);
   }
 
   #opening(form: PromptOptions, otherBytes: number, share: number): BaseMessage[] {
     const system = new SystemMessage(this.#conversation.system(form));
-    const availableBytes = this.dialect.promptBytesMax - otherBytes - llmMessageBytes([system]);
+    const systemBytes = (this.#conversation.startsWithBrief ? proseShare : 1) * llmMessageBytes([system]);
+    const availableBytes = this.#promptBytesMax - otherBytes - systemBytes;
     return [system, new HumanMessage(this.#conversation.user(form, share * availableBytes))];
   }
 
   #planned(offersTools: boolean, messages: readonly BaseMessage[], otherBytes: number): PlannedRequest {
     const bytes = llmMessageBytes(messages) + otherBytes;
-    const wanted = Math.min(this.#conversation.replyTokens ?? replyTokens, Math.floor(this.dialect.contextTokens / 4));
+    const { startsWithBrief, replyTokens: expected = replyTokens } = this.#conversation;
+    const wanted = startsWithBrief
+      ? Math.min(this.dialect.firstLimit(expected), Math.floor(this.dialect.briefContextTokens / 2))
+      : Math.min(expected, Math.floor(this.dialect.contextTokens / 4));
     const usage = { inputTokens: estimatePromptTokens(bytes), outputTokens: this.dialect.outputTokens(wanted, bytes) };
     return { offersTools, messages, bytes, usage };
   }

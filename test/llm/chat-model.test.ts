@@ -34,7 +34,7 @@ test('returns the text and token counts of a successful reply', async () => {
   expect(server.requests.at(-1)).toMatchObject({ authorization: 'Bearer key-1' });
 });
 
-test.each([401, 429, 500])('reports HTTP status %i without retrying', async (status) => {
+test.each([401, 403, 501])('reports HTTP status %i without retrying', async (status) => {
   const before = server.requests.length;
   expect(await ask({ kind: 'status', status })).toMatchObject({ ok: false, code: `HTTP_${status}` });
   expect(server.requests.length).toBe(before + 1);

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import type { LanguageModelResponse } from '../../agent/ports.ts';
+import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { parseConfig } from '../../config/config.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
@@ -53,7 +53,8 @@ export function createLlmClients(baseUrl: string, settings: object = {}, skipsMs
     clock,
     investigate: () => investigateBuiltInCase(new LlmInvestigator(llm, time)),
     ask: () => investigations.ask(adminQuestion('why is worker-3 ill?', { follows: false })),
-    advise: () => new Promise<LanguageModelResponse>((resolve) => model.ask(request, resolve)),
+    advise: (more: Partial<LanguageModelRequest> = {}) =>
+      new Promise<LanguageModelResponse>((resolve) => model.ask({ ...request, ...more }, resolve)),
     doctor: () => checkLlm({ ...llm, timeoutMs: 120_000 }),
   };
 }

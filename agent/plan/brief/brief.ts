@@ -42,7 +42,7 @@ export interface BriefRequest {
 /** About 6,000 tokens, since names and numbers take a token for every three characters or so. */
 export const briefCharsMax = 17_000;
 const lineCharsMax = 900;
-/** The sizes of the forms for a model with a small context. Whatever the size, the opening and the menu stay whole. */
+/** The sizes of the forms for a model with a small context. */
 const shorterChars = [13_000, 10_000, 7_500, 6_000, 4_800, 3_800, 3_000];
 /** For the line that says what a section has left out. */
 const leftOutChars = 45;
@@ -93,7 +93,7 @@ export function briefOf(agent: BriefSources, request: BriefRequest): Brief {
   return { text, menu };
 }
 
-/** The brief, and ever shorter forms of it. They have the same menu, and each line keeps its number. */
+/** The brief, and ever shorter forms of it. Each line keeps its number, and each entry of the menu its id. */
 export const briefFormsOf = (agent: BriefSources, request: BriefRequest): BriefForms =>
   write(agent, request, shorterChars);
 
@@ -112,25 +112,28 @@ function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: rea
     return { text: 'There is no workload that you may read.\n', menu: [], shorter: [] };
   const opening = openingOf(scope);
   const { lines, menu } = menuSection(scope, entries);
-  const closing = lines.length > 0 ? [menuHeading, ...lines] : [];
   const written = sections
     .map((section) => ({ ...section, facts: section.write(scope).map((one) => ({ ...one, text: safeLine(one.text) })) }))
     .filter(({ facts, empty }) => facts.length > 0 || empty !== null);
-  const frameChars = charsOf([...opening, ...closing, ...written.map(({ heading }) => heading)]);
-  const roomIn = (charsMax: number) => Math.max(0, charsMax - frameChars - written.length * leftOutChars);
+  const frameChars = charsOf([...opening, menuHeading, ...written.map(({ heading }) => heading)]) + written.length * leftOutChars;
+  const roomIn = (charsMax: number, menuLines: readonly string[]) => Math.max(0, charsMax - frameChars - charsOf(menuLines));
   const share = shareOfBudgets(
     written.map(({ chars, facts }) => ({ chars, wanted: Math.min(chars, sum(facts.map(charsOfFact))) })),
-    roomIn(briefCharsMax),
+    roomIn(briefCharsMax, lines),
   );
   const kept = written.map(({ facts, chars }) => fitting(facts, share * chars, charsOfFact));
   const inPlace = kept.flatMap((facts) => facts.toSorted((a, b) => (a.place ?? 0) - (b.place ?? 0)));
   const whole = kept.map((facts) => facts.map((fact) => ({ ...fact, number: 1 + inPlace.indexOf(fact) })));
-  const textOf = (shown: readonly (readonly NumberedFact[])[]) => {
+  const textOf = (shown: readonly (readonly NumberedFact[])[], menuLines: readonly string[]) => {
+    const closing = menuLines.length > 0 ? [menuHeading, ...menuLines] : [];
     const parts = [opening, ...written.map((section, index) => linesOf(section, shown[index] ?? [])), closing];
     return `${parts.flatMap((part) => (part.length > 0 ? part.join('\n') : [])).join('\n\n')}\n`;
   };
-  const text = textOf(whole);
-  const shorter = sizes.filter((size) => size < text.length).map((size) => textOf(shortened(whole, roomIn(size))));
+  const text = textOf(whole, lines);
+  const shorter = sizes.filter((size) => size < text.length).map((size) => {
+    const { lines: fewer } = menuSection(scope, entries, size / briefCharsMax);
+    return textOf(shortened(whole, roomIn(size, fewer)), fewer);
+  });
   return { text, menu, shorter };
 }
 

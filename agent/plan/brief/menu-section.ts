@@ -25,8 +25,11 @@ const effects: readonly (readonly [actions: readonly MenuEntry['action'][], text
 export const menuHeading =
   'MENU (each with what the guard would do: it runs unattended, asks for approval, or is refused; R1 and so on say why)';
 
-/** One short line for each entry. The guard's reasons are listed once, since many entries share them. */
-export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lines: string[]; menu: Brief['menu'] } {
+/**
+ * One short line for each entry. The guard's reasons are listed once, since many entries share them.
+ * @param share of its usual room; below 1 in the shorter forms of a brief
+ */
+export function menuSection(scope: BriefScope, all: readonly MenuEntry[], share = 1): { lines: string[]; menu: Brief['menu'] } {
   const readable = all
     .filter(({ target }) => target === null || scope.mayRead(target) || scope.concerns(target))
     .map((entry) => {
@@ -38,9 +41,9 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
   // Waiting and handing over are always possible, and a refused entry is the first to go.
   const need = ({ entry }: (typeof readable)[number]) => (entry.target === null ? 0 : entry.verdict === 'deny' ? 2 : 1);
   const byNeed = readable.toSorted((a, b) => need(a) - need(b));
-  const kept = new Set(fitting(byNeed, charsMax.entries, ({ does }) => does.length + 18));
+  const kept = new Set(fitting(byNeed, share * charsMax.entries, ({ does }) => does.length + 18));
   const shown = readable.filter((one) => kept.has(one));
-  const reasons = commonReasons(shown.map(({ reason }) => reason));
+  const reasons = commonReasons(shown.map(({ reason }) => reason), share);
   const lines = shown.map(({ entry: { id, target, verdict }, does, reason }) => {
     const number = reasons.indexOf(reason) + 1;
     return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
@@ -48,6 +51,7 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
   const notes = notesOn(
     scope,
     shown.map(({ entry }) => entry),
+    share,
   );
   const leftOut = readable.length - shown.length;
   return {
@@ -56,7 +60,7 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
       ...notes,
       ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
       ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
-      ...effects.flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),
+      ...(share < 0.4 ? [] : effects).flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),
     ].map(oneLine),
     menu: shown.map(({ entry: { id, action, target, value, verdict }, why }) => ({
       id,
@@ -70,13 +74,13 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[]): { lin
 }
 
 /** A repair cannot be chosen without its note. If not all fit, those of the entries that can run at once are kept. */
-function notesOn(scope: BriefScope, entries: readonly MenuEntry[]): string[] {
+function notesOn(scope: BriefScope, entries: readonly MenuEntry[], share: number): string[] {
   const all = entries.flatMap(({ id, verdict, notes = [] }) => {
     const text = `Note on ${id}: ${notes.map((note) => scope.quote(note, charsMax.note)).join('; ')}`;
     return notes.length > 0 ? { text, need: Object.keys(verdicts).indexOf(verdict) } : [];
   });
   const byNeed = all.toSorted((a, b) => a.need - b.need);
-  const kept = new Set(fitting(byNeed, charsMax.notes, ({ text }) => text.length));
+  const kept = new Set(fitting(byNeed, share * charsMax.notes, ({ text }) => text.length));
   return all.filter((one) => kept.has(one)).map(({ text }) => text);
 }
 
@@ -87,7 +91,7 @@ function shared(why: string, targetId: string): string {
 }
 
 /** The reasons that fit, the most frequent first. */
-function commonReasons(all: readonly string[]): string[] {
+function commonReasons(all: readonly string[], share: number): string[] {
   const groups = [...Map.groupBy(all.filter(Boolean), (reason) => reason)].sort(([, a], [, b]) => b.length - a.length);
-  return fitting(groups, charsMax.reasons, ([reason]) => reason.length + 5).map(([reason]) => reason);
+  return fitting(groups, share * charsMax.reasons, ([reason]) => reason.length + 5).map(([reason]) => reason);
 }

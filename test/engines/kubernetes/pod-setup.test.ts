@@ -34,7 +34,18 @@ test('a pod’s setup has its mounted ConfigMaps and its power over the node, an
   const setup = await readPodSetup({ request } as KubernetesApi, subject, new AbortController().signal);
   expect(setup).toMatchObject({
     settings: expect.arrayContaining(['image: "app:1"', 'env PEER: "db:5432"']),
-    files: [{ path: '/etc/app.conf', text: 'slots = 8' }],
+    files: [{ path: '/etc/app.conf', text: 'slots = 8', source: 'ConfigMap shop/files, key main' }],
+    containers: [
+      {
+        name: 'app',
+        user: null,
+        mounts: [{ kind: 'configMap', isWritable: false }, { kind: 'hostPath' }, { kind: 'secret' }],
+        variables: [
+          { name: 'DB_PASSWORD', value: '[secret]' },
+          { name: 'PEER', value: 'db:5432', from: 'ConfigMap variables' },
+        ],
+      },
+    ],
     privileges: ['SYS_ADMIN'],
     hostMounts: [{ path: '/var/log', isWritable: false }],
   });
