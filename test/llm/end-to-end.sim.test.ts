@@ -22,7 +22,11 @@ afterAll(() => server.close());
  * the LLM request.
  */
 async function runWithLlm(behaviour: FakeOpenAiBehaviour, restart: 'ask' | 'auto', language: 'en' | 'ko' = 'en') {
-  const model = createChatLanguageModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' }, systemTime);
+  const { clock, timer } = systemTime;
+  // The pauses before a refused request is repeated are skipped, and its timeout is not.
+  const setAt = (atMs: number, fire: () => void) =>
+    timer.setAt(behaviour.kind === 'status' && atMs - clock.nowMs() < 20_000 ? clock.nowMs() : atMs, fire);
+  const model = createChatLanguageModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' }, { clock, timer: { setAt } });
   const asked: { request: LanguageModelRequest; done: (answer: LanguageModelResponse) => void }[] = [];
   const agent = startAgent({ restart, ...unsureSetup }, () => ({
     model: { ask: (request, done) => void asked.push({ request, done }) },

@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
+import { stepsSchema } from '../../agent/plan/model/step-grammar.ts';
 import { LlmServerCompatibility } from '../../investigate/llm/server-compatibility.ts';
 import { extractJsonFromLlmReply } from '../../model/investigation/reply-json.ts';
 import {
@@ -127,6 +128,17 @@ describe('limits of a request', () => {
     );
     expect(answer).toMatchObject({ ok: true });
     expect(requests).toHaveLength(sent);
+  });
+
+  test.each([
+    ['responses', 'kind', 'run'],
+    ['anthropic', 'purpose', 'kind'],
+  ])('for the API %s, a written step begins with %s and ends with %s', async (api, first, last) => {
+    const provider = () => (api === 'anthropic' ? anthropic('end_turn') : responses([message(outputText(reply))]));
+    const { requests } = await advise(provider, { api }, { replySchema: stepsSchema(['command', 'file']) });
+    const { text, output_config } = requests[0]!.body;
+    const keys = Object.keys((text ?? output_config).format.schema.items.anyOf[0].properties);
+    expect([keys[0], keys.at(-1)]).toEqual([first, last]);
   });
 
   test('a large model gets room to reason, and no more than it says that it can write', async () => {
