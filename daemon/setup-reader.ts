@@ -101,7 +101,12 @@ export class SetupReader {
         .filter(({ text }) => text.length <= file.charsMax)
         .slice(0, file.perWorkloadMax)
         .map((one) => ({ ...one, text: redactedFileLines(one.text, withoutPrivateValues).join('\n') }));
-      const about = { kind: 'setup', source, observedAtMs: this.#clock.nowMs(), entity: { kind: 'workload', id } } as const;
+      const about = {
+        kind: 'setup',
+        source,
+        observedAtMs: this.#clock.nowMs(),
+        entity: { kind: 'workload', id },
+      } as const;
       return this.#emit({ ...about, containers, files: redacted, ...(tools && { tools }) });
     }
   }

@@ -64,7 +64,12 @@ export function ingestObservations(
 
 /** Samples and snapshots are noted where they are stored. What the agent asks for does not show that a collector works. */
 const isNoSignOfCollection = ({ kind }: Observation): boolean =>
-  kind === 'metric' || kind === 'inventory' || kind === 'look' || kind === 'command' || kind === 'deviations' || kind === 'setup';
+  kind === 'metric' ||
+  kind === 'inventory' ||
+  kind === 'look' ||
+  kind === 'command' ||
+  kind === 'deviations' ||
+  kind === 'setup';
 
 function storeObservation(
   monitor: Monitor,

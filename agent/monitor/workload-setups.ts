@@ -43,7 +43,8 @@ export class WorkloadSetups {
       }),
     );
     // A file that could not be read this time keeps its past.
-    for (const [key, earlier] of before ?? []) if (!versions.has(key) && versions.size < filesMax) versions.set(key, earlier);
+    for (const [key, earlier] of before ?? [])
+      if (!versions.has(key) && versions.size < filesMax) versions.set(key, earlier);
     const chars = sum([...versions.values()].flat().map(({ text }) => text.length));
     this.#known.delete(setup.entity.id);
     this.#known.set(setup.entity.id, { last: setup, versions, chars });

@@ -70,8 +70,8 @@ function factsOf({ Config, Path, Args, Mounts }: Docker.ContainerInspectInfo): C
     image: Config.Image,
     command: (redactObjectSecrets([Path, ...Args], 'command') as string[]).join(' '),
     user: Config.User || 'root',
-    mounts: Mounts.map(({ Type, Destination, RW }) => ({ path: Destination, kind: Type, isWritable: RW })).sort((a, b) =>
-      a.path < b.path ? -1 : 1,
+    mounts: Mounts.map(({ Type, Destination, RW }) => ({ path: Destination, kind: Type, isWritable: RW })).sort(
+      (a, b) => (a.path < b.path ? -1 : 1),
     ),
     variables: (Config.Env ?? []).map((entry) => {
       const [name = '', ...value] = entry.split('=');

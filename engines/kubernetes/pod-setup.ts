@@ -1,6 +1,10 @@
 import { posix } from 'node:path';
 import type { EngineQuerySubject } from '../../agent/integration.ts';
-import { type ContainerFacts, type ContainerSetup, isHostCapability } from '../../model/investigation/container-setup.ts';
+import {
+  type ContainerFacts,
+  type ContainerSetup,
+  isHostCapability,
+} from '../../model/investigation/container-setup.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnObjectSecrets } from '../../model/secrets/learn-secrets.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
@@ -72,7 +76,9 @@ export async function readPodSetup(
   const dataOf: ConfigMapReader = (map) =>
     maps.getOrInsertComputed(map, async () => {
       const path = kubeCollectionPath('configmaps', namespace, map);
-      const { data = {} } = (await api.request({ path, signal }).catch(() => ({}))) as { data?: Record<string, string> };
+      const { data = {} } = (await api.request({ path, signal }).catch(() => ({}))) as {
+        data?: Record<string, string>;
+      };
       learnObjectSecrets(data);
       return data;
     });

@@ -88,7 +88,10 @@ function planned(request: CompletionRequest, dialect: LlmServerCompatibility, to
     const instructions = messages.slice(0, -1);
     const schemaBytes = dialect.has('no-schema') ? JSON.stringify(schema ?? '').length : 0;
     const otherBytes = Math.ceil(proseShare * llmMessageBytes(instructions)) + schemaBytes;
-    const user = longestFitting({ user: messages.at(-1)!.text, shorterUsers }, dialect.briefBytesMax(first) - otherBytes);
+    const user = longestFitting(
+      { user: messages.at(-1)!.text, shorterUsers },
+      dialect.briefBytesMax(first) - otherBytes,
+    );
     [messages, bytes] = [[...instructions, new HumanMessage(user)], otherBytes + Buffer.byteLength(user)];
   }
   const affordable = Math.max(wanted, tokensLeft - Math.ceil(bytes / 3));

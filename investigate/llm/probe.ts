@@ -74,7 +74,11 @@ export async function probeLlm(llm: LlmConfig, time: ClockAndTimer): Promise<Llm
   // " the" is one token in every tokenizer.
   const contextTokens = llm.plans ? dialect.briefContextTokens : dialect.contextTokens;
   const fillerTokens = Math.min(promptTokensMax, Math.floor(0.75 * contextTokens));
-  const long = await ask([new HumanMessage(`${' the'.repeat(fillerTokens)}\n${wantsJson}`)], { ...asQuestion, schema, measuresContext: true });
+  const long = await ask([new HumanMessage(`${' the'.repeat(fillerTokens)}\n${wantsJson}`)], {
+    ...asQuestion,
+    schema,
+    measuresContext: true,
+  });
   // A context overflow that the server reports is not a failure, because later requests adapt to it.
   if (!long.ok) return dialect.has('context') ? found : { ...found, failure: { ...long, step: 'context' } };
   const read = long.usage?.inputTokens ?? 0;

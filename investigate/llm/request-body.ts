@@ -113,7 +113,10 @@ const bounds = /^(minimum|maximum|multipleOf|minLength|maxLength|minItems|maxIte
  * Adapts a JSON Schema to provider limits. Adds a type to each `enum`, as OpenAI's strict mode requires. Anthropic
  * rejects bounds, and Gemini too many of them; the caller checks them in the reply.
  */
-function portableSchema(schema: unknown, form: { readonly keepsBounds: boolean; readonly leadsWithKind: boolean }): unknown {
+function portableSchema(
+  schema: unknown,
+  form: { readonly keepsBounds: boolean; readonly leadsWithKind: boolean },
+): unknown {
   if (Array.isArray(schema)) return schema.map((one) => portableSchema(one, form));
   if (typeof schema !== 'object' || schema === null) return schema;
   const { enum: values, anyOf } = schema as JsonSchema;

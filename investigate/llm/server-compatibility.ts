@@ -127,7 +127,9 @@ export class LlmServerCompatibility {
   /** The room for a brief with its instructions. The reply gets up to a quarter of the context. */
   briefBytesMax(replyTokens: number): number {
     const { briefContextTokens: tokens } = this;
-    return Math.floor((tokens - Math.min(this.#server.maxOutputTokens ?? replyTokens, tokens / 4)) * this.#bytesPerToken);
+    return Math.floor(
+      (tokens - Math.min(this.#server.maxOutputTokens ?? replyTokens, tokens / 4)) * this.#bytesPerToken,
+    );
   }
 
   /** Whether a prompt is known to leave no room for a reply. */
@@ -215,7 +217,10 @@ export class LlmServerCompatibility {
     const read = isRound ? round : readTokens;
     // A prompt that was not twice as long as what was read cannot have been cut to half of the context.
     const mayBeHalf = rate > 2 * Math.min(this.#bytesPerToken, 2.5);
-    this.shrink(mayBeHalf ? 2 * read : read, `the server read only ${readTokens} tokens of a longer prompt (llm.contextTokens)`);
+    this.shrink(
+      mayBeHalf ? 2 * read : read,
+      `the server read only ${readTokens} tokens of a longer prompt (llm.contextTokens)`,
+    );
     return true;
   }
 

@@ -4,7 +4,14 @@ import { exponentialBackoffMs } from '../../model/backoff.ts';
 import type { LlmRequestStep, LlmUsage } from '../../model/investigation/investigation.ts';
 import { affordableOutputTokens, callsPerStepMax, estimatePromptTokens, exceededBudgetCode } from './budget.ts';
 import { proseShare } from './fit-prompt.ts';
-import { type InvokeModel, type LlmAttempt, type LlmClient, llmMessageBytes, repeatsAfter, type TokenUsage } from './llm-client.ts';
+import {
+  type InvokeModel,
+  type LlmAttempt,
+  type LlmClient,
+  llmMessageBytes,
+  repeatsAfter,
+  type TokenUsage,
+} from './llm-client.ts';
 import type { JsonSchema } from './request-body.ts';
 import type { LlmServerCompatibility } from './server-compatibility.ts';
 
@@ -132,7 +139,11 @@ export class LlmConversationRunner {
         this.#rejected = attempt.text;
       } else if (attempt.code === 'REPLY_TRUNCATED' && attempt.retry === null && planned.offersTools && mayRepair) {
         this.#rejected = '';
-      } else if (attempt.retry === null || !hasStepsLeft || (attempt.retry !== 'adapted' && !this.#mayRepeat(attempt, retries))) {
+      } else if (
+        attempt.retry === null ||
+        !hasStepsLeft ||
+        (attempt.retry !== 'adapted' && !this.#mayRepeat(attempt, retries))
+      ) {
         throw this.end({ problem: attempt.code, reason: attempt.reason });
       } else if (attempt.retry !== 'adapted') {
         backoffMs = exponentialBackoffMs(this.#conversation.retryMs, retries++);
@@ -226,7 +237,10 @@ export class LlmConversationRunner {
       const continued = this.#planned(true, [...this.#thread.opening, ...history.slice(this.#thread.from)], toolBytes);
       if (continued.bytes <= promptBytesMax) return continued;
     }
-    this.#thread = { opening: this.#opening(form, toolBytes, startsWithBrief ? 1 : openingShare), from: history.length };
+    this.#thread = {
+      opening: this.#opening(form, toolBytes, startsWithBrief ? 1 : openingShare),
+      from: history.length,
+    };
     return this.#planned(true, this.#thread.opening, toolBytes);
   }
 

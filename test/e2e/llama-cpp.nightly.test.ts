@@ -103,28 +103,46 @@ test('an investigation ends in a draft that waits for approval, or in a refusal 
   expect(['ask', 'DRAFT_EMPTY', 'DRAFT_INVALID']).toContain(result.ok ? result.proposed!.effect : result.code);
 });
 
-test('a brief that overflows the context is shortened, and its reply fits the schema of written steps', slow, async () => {
-  const question: BriefQuestion = {
-    ...{ incidentId: 'INC-0001', subjects: [], isPredicted: false, inspects: true },
-    menu: [{ id: 'M1', action: 'wait', target: null, value: null }],
-    stepKinds: ['menu', 'command', 'read', 'variable', 'file'],
-  };
-  const step = { kind: 'command', purpose: 'Remove the lock.', in: 'api-1', container: null, user: null, run: 'rm /data/lock' };
-  const example = { harmed: true, lines: [1], cause: 'A lock is stale.', culprit: 'api', steps: [step], mayLose: 'Nothing.' };
-  const rest = { choices: ['STEPS'], harmful: [], fix: 'None.', readMore: false };
-  const short = `Repeat this exactly: ${JSON.stringify({ ...example, ...rest })}`;
-  const replySchema = briefReplySchema(question, [...replyFields, 'steps', 'mayLose']);
-  const texts = { system: 'You repeat JSON.', user: '1 2 3 '.repeat(8_000), shorterUsers: [short] };
-  const model = createChatLanguageModel({ ...llm, contextTokens: 32_768, maxOutputTokens: 400 }, systemTime);
-  const answer = await new Promise<LanguageModelResponse>((resolve) =>
-    model.ask({ ...texts, replySchema, timeoutMs, maxCompletionTokens: 400 }, resolve),
-  );
-  if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
-  expectToFit(answer.reply, replySchema);
-  expect(readBriefReply(answer.reply, question)).not.toHaveProperty('error');
-  // A server that had refused the schema would have been sent it in the prompt.
-  expect(answer.promptTokens).toBeLessThan(300);
-});
+test(
+  'a brief that overflows the context is shortened, and its reply fits the schema of written steps',
+  slow,
+  async () => {
+    const question: BriefQuestion = {
+      ...{ incidentId: 'INC-0001', subjects: [], isPredicted: false, inspects: true },
+      menu: [{ id: 'M1', action: 'wait', target: null, value: null }],
+      stepKinds: ['menu', 'command', 'read', 'variable', 'file'],
+    };
+    const step = {
+      kind: 'command',
+      purpose: 'Remove the lock.',
+      in: 'api-1',
+      container: null,
+      user: null,
+      run: 'rm /data/lock',
+    };
+    const example = {
+      harmed: true,
+      lines: [1],
+      cause: 'A lock is stale.',
+      culprit: 'api',
+      steps: [step],
+      mayLose: 'Nothing.',
+    };
+    const rest = { choices: ['STEPS'], harmful: [], fix: 'None.', readMore: false };
+    const short = `Repeat this exactly: ${JSON.stringify({ ...example, ...rest })}`;
+    const replySchema = briefReplySchema(question, [...replyFields, 'steps', 'mayLose']);
+    const texts = { system: 'You repeat JSON.', user: '1 2 3 '.repeat(8_000), shorterUsers: [short] };
+    const model = createChatLanguageModel({ ...llm, contextTokens: 32_768, maxOutputTokens: 400 }, systemTime);
+    const answer = await new Promise<LanguageModelResponse>((resolve) =>
+      model.ask({ ...texts, replySchema, timeoutMs, maxCompletionTokens: 400 }, resolve),
+    );
+    if (!answer.ok) throw new Error(`${answer.code}: ${answer.message}`);
+    expectToFit(answer.reply, replySchema);
+    expect(readBriefReply(answer.reply, question)).not.toHaveProperty('error');
+    // A server that had refused the schema would have been sent it in the prompt.
+    expect(answer.promptTokens).toBeLessThan(300);
+  },
+);
 
 test('a runbook becomes a playbook that loads', slow, async () => {
   const runbook = '# Orders are late\n\n1. Give the workers a fresh start.\n2. Tell the customers.\n';

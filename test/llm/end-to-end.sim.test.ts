@@ -26,7 +26,10 @@ async function runWithLlm(behaviour: FakeOpenAiBehaviour, restart: 'ask' | 'auto
   // The pauses before a refused request is repeated are skipped, and its timeout is not.
   const setAt = (atMs: number, fire: () => void) =>
     timer.setAt(behaviour.kind === 'status' && atMs - clock.nowMs() < 20_000 ? clock.nowMs() : atMs, fire);
-  const model = createChatLanguageModel({ baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' }, { clock, timer: { setAt } });
+  const model = createChatLanguageModel(
+    { baseUrl: server.baseUrl, model: 'fake', apiKey: 'key-1' },
+    { clock, timer: { setAt } },
+  );
   const asked: { request: LanguageModelRequest; done: (answer: LanguageModelResponse) => void }[] = [];
   const agent = startAgent({ restart, ...unsureSetup }, () => ({
     model: { ask: (request, done) => void asked.push({ request, done }) },

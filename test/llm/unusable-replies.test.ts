@@ -23,13 +23,33 @@ const counted = { input_tokens: 100, output_tokens: 10 };
 
 /** The stop reasons are those of `StopReason` in Anthropic's SDK. */
 const anthropic = (stop_reason: string, text = reply): FakeLlmResponse => ({
-  body: { id: 'm', type: 'message', role: 'assistant', content: text ? [{ type: 'text', text }] : [], stop_reason, usage: counted },
+  body: {
+    id: 'm',
+    type: 'message',
+    role: 'assistant',
+    content: text ? [{ type: 'text', text }] : [],
+    stop_reason,
+    usage: counted,
+  },
 });
-const message = (content: object, more: object = {}) => ({ type: 'message', id: 'm', role: 'assistant', content: [content], ...more });
+const message = (content: object, more: object = {}) => ({
+  type: 'message',
+  id: 'm',
+  role: 'assistant',
+  content: [content],
+  ...more,
+});
 const outputText = (text: string) => ({ type: 'output_text', text, annotations: [] });
 /** The fields are those of `Response` in OpenAI's SDK. */
 const responses = (output: readonly object[], reason?: string): FakeLlmResponse => ({
-  body: { id: 'r', object: 'response', output, usage: counted, status: reason ? 'incomplete' : 'completed', incomplete_details: reason ? { reason } : null },
+  body: {
+    id: 'r',
+    object: 'response',
+    output,
+    usage: counted,
+    status: reason ? 'incomplete' : 'completed',
+    incomplete_details: reason ? { reason } : null,
+  },
 });
 
 async function advise(provider: FakeLlmProvider, settings: object = {}, more: object = {}) {
@@ -111,7 +131,9 @@ describe('an overloaded provider', () => {
   });
 
   test('is not mistaken for an account without credit', async () => {
-    const { requests } = await advise(failing(429, 99, 'You exceeded your quota, please check your plan and billing details.'));
+    const { requests } = await advise(
+      failing(429, 99, 'You exceeded your quota, please check your plan and billing details.'),
+    );
     expect(requests).toHaveLength(1);
   });
 });
@@ -124,7 +146,9 @@ describe('limits of a request', () => {
   ])('a schema that Gemini refuses without naming it is simplified until %s is gone', async (refused, sent) => {
     const error = { code: 400, message: 'Request contains an invalid argument.', status: 'INVALID_ARGUMENT' };
     const { answer, requests } = await advise((request, index) =>
-      refused.test(JSON.stringify(request.body.response_format ?? '')) ? { status: 400, body: [{ error }] } : answering(request, index),
+      refused.test(JSON.stringify(request.body.response_format ?? ''))
+        ? { status: 400, body: [{ error }] }
+        : answering(request, index),
     );
     expect(answer).toMatchObject({ ok: true });
     expect(requests).toHaveLength(sent);
@@ -144,7 +168,8 @@ describe('limits of a request', () => {
   test('a large model gets room to reason, and no more than it says that it can write', async () => {
     const tooLarge = 'max_tokens is too large: 4896. This model supports at most 4096 completion tokens.';
     const { answer, requests } = await advise(
-      (request, index) => (request.body.max_tokens > 4_096 ? refusal(tooLarge, 'max_tokens') : answering(request, index)),
+      (request, index) =>
+        request.body.max_tokens > 4_096 ? refusal(tooLarge, 'max_tokens') : answering(request, index),
       { contextTokens: 128_000 },
     );
     expect(answer).toMatchObject({ ok: true });
@@ -155,7 +180,8 @@ describe('limits of a request', () => {
 describe('a brief', () => {
   const [user = '', ...shorterUsers] = [17_000, 10_000, 6_000, 3_000].map((chars) => 'x'.repeat(chars));
   const brief = { system: 's'.repeat(3_000), user, shorterUsers, maxCompletionTokens: 800 };
-  const sizesOf = (requests: readonly ReceivedLlmRequest[]) => requests.map((one) => contentsOf(one, 'user')[0]!.length);
+  const sizesOf = (requests: readonly ReceivedLlmRequest[]) =>
+    requests.map((one) => contentsOf(one, 'user')[0]!.length);
   const tokensOf = ({ body }: ReceivedLlmRequest) => Math.ceil(JSON.stringify(body.messages).length / 3.3);
   /** Ollama cuts a prompt to its context, or in newer releases to half of that, and says so only in its count. */
   const ollama =
@@ -181,7 +207,9 @@ describe('a brief', () => {
     );
     expect(answer).toMatchObject({ ok: true });
     expect(sizesOf(requests)).toEqual([17_000]);
-    expect(new LlmServerCompatibility({ baseUrl: 'http://localhost:11434/v1', model: 'm' }).briefContextTokens).toBe(4_096);
+    expect(new LlmServerCompatibility({ baseUrl: 'http://localhost:11434/v1', model: 'm' }).briefContextTokens).toBe(
+      4_096,
+    );
   });
 
   test.each([2_050, 4_096])('is shortened after the server has silently read only %i tokens', async (cutTo) => {
@@ -193,12 +221,20 @@ describe('a brief', () => {
 
   test('is shortened after the server has refused it', async () => {
     const tooLong = 'request (6000 tokens) exceeds the available context size (4096 tokens), try increasing it';
-    const { requests } = await advise((request, index) => (tokensOf(request) > 4_096 ? refusal(tooLong) : answering(request, index)), {}, brief);
+    const { requests } = await advise(
+      (request, index) => (tokensOf(request) > 4_096 ? refusal(tooLong) : answering(request, index)),
+      {},
+      brief,
+    );
     expect(sizesOf(requests)).toEqual([17_000, 6_000]);
   });
 
   test('is not sent if even its shortest form does not fit', async () => {
-    const { answer, requests } = await advise(answering, { contextTokens: 2_048 }, { ...brief, system: 's'.repeat(6_000) });
+    const { answer, requests } = await advise(
+      answering,
+      { contextTokens: 2_048 },
+      { ...brief, system: 's'.repeat(6_000) },
+    );
     expect(answer).toMatchObject({ ok: false, code: 'CONTEXT_TOO_SMALL' });
     expect(requests).toEqual([]);
   });

@@ -113,10 +113,15 @@ function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: rea
   const opening = openingOf(scope);
   const { lines, menu } = menuSection(scope, entries);
   const written = sections
-    .map((section) => ({ ...section, facts: section.write(scope).map((one) => ({ ...one, text: safeLine(one.text) })) }))
+    .map((section) => ({
+      ...section,
+      facts: section.write(scope).map((one) => ({ ...one, text: safeLine(one.text) })),
+    }))
     .filter(({ facts, empty }) => facts.length > 0 || empty !== null);
-  const frameChars = charsOf([...opening, menuHeading, ...written.map(({ heading }) => heading)]) + written.length * leftOutChars;
-  const roomIn = (charsMax: number, menuLines: readonly string[]) => Math.max(0, charsMax - frameChars - charsOf(menuLines));
+  const frameChars =
+    charsOf([...opening, menuHeading, ...written.map(({ heading }) => heading)]) + written.length * leftOutChars;
+  const roomIn = (charsMax: number, menuLines: readonly string[]) =>
+    Math.max(0, charsMax - frameChars - charsOf(menuLines));
   const share = shareOfBudgets(
     written.map(({ chars, facts }) => ({ chars, wanted: Math.min(chars, sum(facts.map(charsOfFact))) })),
     roomIn(briefCharsMax, lines),
@@ -130,10 +135,12 @@ function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: rea
     return `${parts.flatMap((part) => (part.length > 0 ? part.join('\n') : [])).join('\n\n')}\n`;
   };
   const text = textOf(whole, lines);
-  const shorter = sizes.filter((size) => size < text.length).map((size) => {
-    const { lines: fewer } = menuSection(scope, entries, size / briefCharsMax);
-    return textOf(shortened(whole, roomIn(size, fewer)), fewer);
-  });
+  const shorter = sizes
+    .filter((size) => size < text.length)
+    .map((size) => {
+      const { lines: fewer } = menuSection(scope, entries, size / briefCharsMax);
+      return textOf(shortened(whole, roomIn(size, fewer)), fewer);
+    });
   return { text, menu, shorter };
 }
 
@@ -145,7 +152,9 @@ function linesOf(section: Section & { readonly facts: readonly Fact[] }, shown: 
   if (shown.length === 0 && empty === null) return [];
   return [
     heading,
-    ...shown.toSorted((a, b) => a.number - b.number).flatMap((one) => [`[${one.number}] ${one.text}`, ...(one.block ?? [])]),
+    ...shown
+      .toSorted((a, b) => a.number - b.number)
+      .flatMap((one) => [`[${one.number}] ${one.text}`, ...(one.block ?? [])]),
     ...(facts.length === 0 && empty ? [empty] : []),
     ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
   ];

@@ -82,7 +82,9 @@ function describeChange(scope: BriefScope, change: RecordedChange, reading: SliR
     traits.includes('takes-back') && 'It takes back an earlier change',
     protection && `It is a protection: ${scope.quote(protection, 100)}`,
     ended && `NO LONGER IN EFFECT: ${ended.how === 'taken-back' ? 'undone' : 'overwritten'} ${ago(scope, ended.atMs)}`,
-    !ended && whyNot && (mayBeEdited ? 'The menu has no undo for it' : `The agent cannot undo it: ${scope.quote(whyNot, 100)}`),
+    !ended &&
+      whyNot &&
+      (mayBeEdited ? 'The menu has no undo for it' : `The agent cannot undo it: ${scope.quote(whyNot, 100)}`),
     workAfter(scope, loadedAtMs ?? change.atMs, ended?.atMs, reading),
   ];
   return parts.filter(Boolean).join('. ');

@@ -11,7 +11,8 @@ const containersPerPodMax = 3;
 const suspectsMax = 4;
 const variablesChars = 620;
 /** Images and engines set these, and no fault of an application lies in them. */
-const routineVariable = /^(PATH|HOME|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|DEBIAN_FRONTEND|GPG_KEYS?|\w+_(SHA\d*|CHECKSUM))$/;
+const routineVariable =
+  /^(PATH|HOME|HOSTNAME|TERM|LANG|LANGUAGE|LC_\w+|DEBIAN_FRONTEND|GPG_KEYS?|\w+_(SHA\d*|CHECKSUM))$/;
 
 /** What a command or a setting needs to know of each workload. Workloads that are set up alike share a line. */
 export function containersSection(scope: BriefScope): Fact[] {
@@ -61,7 +62,9 @@ function describeTools(tools: readonly string[] | undefined): string {
 }
 
 function describeVariables(scope: BriefScope, id: string, { variables }: ContainerFacts, isSuspect: boolean): string {
-  const changes = (scope.topology.inventory.recordedChanges ?? []).filter(({ workloadIds }) => workloadIds.includes(id));
+  const changes = (scope.topology.inventory.recordedChanges ?? []).filter(({ workloadIds }) =>
+    workloadIds.includes(id),
+  );
   const changed = new Set(changedSettingsOf(changes));
   const { words } = errorsOf(scope);
   const isNamed = ({ name }: { readonly name: string }) =>

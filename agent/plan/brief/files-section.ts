@@ -49,7 +49,8 @@ export function filesSection(scope: BriefScope): Fact[] {
     else facts.push(fact);
     room -= fact === null ? 0 : sum([fact.text, ...(fact.block ?? [])].map(({ length }) => length + 1));
   };
-  const distanceOf = ({ earlier, change }: SharedFile) => Math.abs((earlier?.untilMs ?? change?.atMs ?? 0) - scope.onsetMs);
+  const distanceOf = ({ earlier, change }: SharedFile) =>
+    Math.abs((earlier?.untilMs ?? change?.atMs ?? 0) - scope.onsetMs);
   for (const file of changed.sort((a, b) => distanceOf(a) - distanceOf(b)))
     quote(file, changed.length > 2 && file.earlier !== null ? excerptChars.short : excerptChars.changed);
   for (const file of named) quote(file, excerptChars.named);
@@ -65,7 +66,13 @@ const isScript = ({ path }: ConfigFile): boolean => /\.(sh|bash|lua|py|rb)$/.tes
 
 function sharedFilesOf(scope: BriefScope): SharedFile[] {
   const all = setupsOf(scope).flatMap(({ id, last, versions }, rank) =>
-    last.files.map((file) => ({ ...file, id, rank, readAtMs: last.observedAtMs, versions: versions.get(fileKeyOf(file)) })),
+    last.files.map((file) => ({
+      ...file,
+      id,
+      rank,
+      readAtMs: last.observedAtMs,
+      versions: versions.get(fileKeyOf(file)),
+    })),
   );
   const { text: errors } = errorsOf(scope);
   return [...Map.groupBy(all, ({ source, path, text }) => source ?? `${path} ${text}`).values()].map((alike) => {
@@ -90,7 +97,9 @@ function earlierOf({ agent, onsetMs }: BriefScope, versions: readonly FileVersio
   const incidents = [...agent.knowledge.incidents.values()].filter(
     ({ resolvedAtMs }) => resolvedAtMs !== null && resolvedAtMs < onsetMs,
   );
-  const replaced = versions.slice(0, -1).map((version, index) => ({ ...version, untilMs: versions[index + 1]!.sinceMs }));
+  const replaced = versions
+    .slice(0, -1)
+    .map((version, index) => ({ ...version, untilMs: versions[index + 1]!.sinceMs }));
   const healthy = replaced.filter(
     ({ sinceMs, untilMs }, index) =>
       sinceMs < onsetMs &&
@@ -98,7 +107,10 @@ function earlierOf({ agent, onsetMs }: BriefScope, versions: readonly FileVersio
       (index === 0 || untilMs - sinceMs >= settledMs) &&
       !incidents.some(
         ({ openedAtMs, resolvedAtMs }) =>
-          index > 0 && openedAtMs + readWithinMs > sinceMs && openedAtMs < untilMs && untilMs < resolvedAtMs! + readWithinMs,
+          index > 0 &&
+          openedAtMs + readWithinMs > sinceMs &&
+          openedAtMs < untilMs &&
+          untilMs < resolvedAtMs! + readWithinMs,
       ),
   );
   return healthy.findLast(({ untilMs }) => untilMs <= onsetMs + readWithinMs) ?? healthy.at(-1) ?? null;
@@ -106,12 +118,14 @@ function earlierOf({ agent, onsetMs }: BriefScope, versions: readonly FileVersio
 
 /** It shows that a file has changed also if the agent has not read its earlier text. */
 function changeOf({ topology, onsetMs }: BriefScope, { source }: ConfigFile): RecordedChange | undefined {
-  return topology.inventory.recordedChanges?.find(({ object: { kind, namespace, name }, fields, atMs, ended, traits }) => {
-    if (ended || traits.includes('takes-back') || atMs < onsetMs - dayMs) return false;
-    const prefix = `${kind} ${namespace}/${name}, key `;
-    const key = source?.startsWith(prefix) ? source.slice(prefix.length) : null;
-    return key === null ? kind === 'File' && name === source : fields.some(({ path }) => path.includes(key));
-  });
+  return topology.inventory.recordedChanges?.find(
+    ({ object: { kind, namespace, name }, fields, atMs, ended, traits }) => {
+      if (ended || traits.includes('takes-back') || atMs < onsetMs - dayMs) return false;
+      const prefix = `${kind} ${namespace}/${name}, key `;
+      const key = source?.startsWith(prefix) ? source.slice(prefix.length) : null;
+      return key === null ? kind === 'File' && name === source : fields.some(({ path }) => path.includes(key));
+    },
+  );
 }
 
 function factOf(scope: BriefScope, file: SharedFile, charsMax: number): Fact | null {

@@ -29,7 +29,11 @@ export const menuHeading =
  * One short line for each entry. The guard's reasons are listed once, since many entries share them.
  * @param share of its usual room; below 1 in the shorter forms of a brief
  */
-export function menuSection(scope: BriefScope, all: readonly MenuEntry[], share = 1): { lines: string[]; menu: Brief['menu'] } {
+export function menuSection(
+  scope: BriefScope,
+  all: readonly MenuEntry[],
+  share = 1,
+): { lines: string[]; menu: Brief['menu'] } {
   const readable = all
     .filter(({ target }) => target === null || scope.mayRead(target) || scope.concerns(target))
     .map((entry) => {
@@ -43,7 +47,10 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[], share 
   const byNeed = readable.toSorted((a, b) => need(a) - need(b));
   const kept = new Set(fitting(byNeed, share * charsMax.entries, ({ does }) => does.length + 18));
   const shown = readable.filter((one) => kept.has(one));
-  const reasons = commonReasons(shown.map(({ reason }) => reason), share);
+  const reasons = commonReasons(
+    shown.map(({ reason }) => reason),
+    share,
+  );
   const lines = shown.map(({ entry: { id, target, verdict }, does, reason }) => {
     const number = reasons.indexOf(reason) + 1;
     return target === null ? `${id} ${does}` : `${id} ${does}: ${verdicts[verdict]}${number > 0 ? ` R${number}` : ''}`;
@@ -60,7 +67,9 @@ export function menuSection(scope: BriefScope, all: readonly MenuEntry[], share 
       ...notes,
       ...reasons.map((reason, index) => `R${index + 1} ${reason}`),
       ...(leftOut > 0 ? [`(${leftOut} entries are left out)`] : []),
-      ...(share < 0.4 ? [] : effects).flatMap(([actions, text]) => (shown.some(({ entry }) => actions.includes(entry.action)) ? text : [])),
+      ...(share < 0.4 ? [] : effects).flatMap(([actions, text]) =>
+        shown.some(({ entry }) => actions.includes(entry.action)) ? text : [],
+      ),
     ].map(oneLine),
     menu: shown.map(({ entry: { id, action, target, value, verdict }, why }) => ({
       id,

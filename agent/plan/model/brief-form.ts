@@ -106,7 +106,9 @@ const followedBy = (request: DraftForm['request'], text: string): DraftForm['req
 function correctionOf({ message }: DraftRefusal, reply: string): string {
   return [
     '\nYOUR LAST ANSWER WAS REFUSED, AND NOTHING HAS RUN',
-    `Your answer: ${redactText(reply.slice(0, 2 * echoedCharsMax)).slice(0, echoedCharsMax).toWellFormed()}`,
+    `Your answer: ${redactText(reply.slice(0, 2 * echoedCharsMax))
+      .slice(0, echoedCharsMax)
+      .toWellFormed()}`,
     `The reason: ${redactText(inLanguage('en', () => renderStatement(message)))}`,
     'Give your whole answer again, with corrected steps or with none.\n',
   ].join('\n');

@@ -223,7 +223,9 @@ export class DockerChangeHistory {
     // The path of a copied file is the container's, so it names another file in another workload.
     const earlier = this.#entries.filter(
       ({ kind, object, workloadId }) =>
-        kind === 'file' && object.name === path && (change.digestAfter !== undefined || workloadId === change.workloadId),
+        kind === 'file' &&
+        object.name === path &&
+        (change.digestAfter !== undefined || workloadId === change.workloadId),
     );
     for (const { id, ended, digest } of earlier)
       if (ended === undefined)

@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { splitLines } from '../../../model/collections/hunks.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { redactedFileLines } from '../../../model/secrets/file-lines.ts';
-import { splitLines } from '../../../model/collections/hunks.ts';
 
 const editSchema = z.strictObject({ replace: z.string(), with: z.string(), line: z.int().positive().optional() });
 

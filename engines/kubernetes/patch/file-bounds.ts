@@ -1,11 +1,11 @@
 import { posix } from 'node:path';
+import { hunksBetween } from '../../../model/collections/hunks.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { redactedFileLines } from '../../../model/secrets/file-lines.ts';
 import { upstreamDirective } from '../../../model/secrets/names.ts';
 import type { PatchToJudge } from './changed-values.ts';
 import { systemPath } from './config-bounds.ts';
 import { type FileSetting, settingsReaderFor, splitsDirective } from './file-settings.ts';
-import { hunksBetween } from '../../../model/collections/hunks.ts';
 import { isCount, problemOfName, problemOfValue, settingProblems, wordsOf } from './setting-bounds.ts';
 
 const problems = {

@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { type Hunk, hunksBetween, splitLines, withHunks, withoutHunks } from '../../../model/collections/hunks.ts';
 import type { PatchedField } from '../../../model/patches/prepared-patch.ts';
 import type { WiderPatch } from '../../../model/patches/wider-repairs.ts';
 import { digestOfValue, userDeclaredFieldsOf } from '../history/declared.ts';
@@ -6,7 +7,6 @@ import { diffKubeFields, type KubeFieldDifference } from '../history/diff.ts';
 import { fieldMatchesSideOfChange } from '../history/restore.ts';
 import type { KubernetesObject } from '../objects.ts';
 import { formatKubeFieldPath, type KubeFieldPathStep, valueAtPath } from '../paths.ts';
-import { type Hunk, hunksBetween, splitLines, withHunks, withoutHunks } from '../../../model/collections/hunks.ts';
 import { parseKubeField } from './parse-field.ts';
 
 const contentOf = ({ spec, data }: { readonly spec?: object; readonly data?: object }) => ({ spec, data });

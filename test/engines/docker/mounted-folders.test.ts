@@ -14,7 +14,11 @@ import type { Workload } from '../../../model/inventory.ts';
 import { type ContainerOptions, composeContainer } from './container.ts';
 
 const mounting = (service: string, Source: string, Destination: string, options: ContainerOptions = {}) =>
-  ({ ...composeContainer(service, options), Id: service, Mounts: [{ Type: 'bind', Source, Destination }] }) as ContainerInspectInfo;
+  ({
+    ...composeContainer(service, options),
+    Id: service,
+    Mounts: [{ Type: 'bind', Source, Destination }],
+  }) as ContainerInspectInfo;
 
 /** Containers that mount one real folder. The engine's archives come from `tar`. */
 async function watch(files: Record<string, string>, containersOf: (folder: string) => ContainerInspectInfo[]) {
@@ -122,7 +126,13 @@ test.each(['/', '/etc', '/usr', '/proc/1', '/srv/secrets'])('the host’s %s is 
 });
 
 test('a path in a log is read only if it is a mounted file of settings', () => {
-  const mentioned = ['/data/conf/app.ini', '/data/users/1.json', '/data/../etc/x.conf', '/etc/y.conf', '/data/token.ini'];
+  const mentioned = [
+    '/data/conf/app.ini',
+    '/data/users/1.json',
+    '/data/../etc/x.conf',
+    '/etc/y.conf',
+    '/data/token.ini',
+  ];
   const places = configPlacesOf(mounting('api', '/srv/app/data', '/data'), [], mentioned);
   expect(places.flatMap(({ kind, path }) => (kind === 'named' ? path : []))).toEqual(['/data/conf/app.ini']);
 });
