@@ -6,6 +6,7 @@ import {
   mapInventoryPartIds,
   mapObservationIds,
   mapPatchPreviewIds,
+  mapWrittenActionIds,
 } from '../agent/monitor/rename.ts';
 import type { ActionCall, FreshFactsRequest } from '../agent/ports.ts';
 import { memoizeWeak } from '../model/collections/memoize.ts';
@@ -13,6 +14,7 @@ import type { EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import type { Observation } from '../model/observation.ts';
 import type { PatchPreview } from '../model/patches/resource-patch.ts';
+import type { WrittenStepPreview, WrittenStepRequest } from '../model/plans/written-repair.ts';
 import type { Slo } from '../model/telemetry/slo.ts';
 
 /**
@@ -27,6 +29,8 @@ export interface IntegrationIdPrefixer {
   asked(request: FreshFactsRequest): FreshFactsRequest;
   called(call: ActionCall): ActionCall;
   previewed(preview: PatchPreview): PatchPreview;
+  requested(request: WrittenStepRequest): WrittenStepRequest;
+  prepared(preview: WrittenStepPreview): WrittenStepPreview;
   questioned(subject: EngineQuerySubject): EngineQuerySubject;
 }
 
@@ -51,6 +55,8 @@ export function createIntegrationIdPrefixer(name: string, owns: readonly EntityK
     }),
     questioned: ({ kind, id, name: filler }) => ({ kind, id: inner(kind, id), name: inner(kind, filler) }),
     previewed: (preview) => mapPatchPreviewIds(preview, outer),
+    requested: (request) => ({ ...request, target: mapEntityRefId(request.target, inner) }),
+    prepared: (preview) => (preview.ok ? { ok: true, action: mapWrittenActionIds(preview.action, outer) } : preview),
     called: (call) => mapActionCallIds(call, inner),
   };
 }

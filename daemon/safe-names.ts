@@ -8,6 +8,7 @@ import { memoizeWeak } from '../model/collections/memoize.ts';
 import { SequenceSet } from '../model/collections/sequence-set.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import type { Observation } from '../model/observation.ts';
+import type { WrittenActionSpec } from '../model/plans/written-repair.ts';
 import { redactName } from '../model/secrets/in-names.ts';
 import { withoutSecrets } from '../model/secrets/secret-patterns.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -204,11 +205,32 @@ function safeCollector(names: SecretPseudonymizer, inner: Collector): Collector 
   };
 }
 
+/**
+ * Only names get pseudonyms. What the model wrote stays byte for byte: the engine has checked that it holds no secret,
+ * and a pseudonym in it must never turn into one.
+ */
+function withWrittenText(renamed: WrittenActionSpec, original: WrittenActionSpec): WrittenActionSpec {
+  if (renamed.name === 'command.run' && original.name === 'command.run') {
+    const [{ container }, { command }] = [renamed.params.command, original.params];
+    const byHand = container === command.container ? command.byHand : null;
+    return { ...renamed, params: { command: { ...command, container, byHand } } };
+  }
+  if (renamed.name !== 'setting.change' || original.name !== 'setting.change') return renamed;
+  const { edit, previous, diff } = original.params.setting;
+  return { ...renamed, params: { ...renamed.params, setting: { ...renamed.params.setting, edit, previous, diff } } };
+}
+
 const unknownTargetDetail = 'the target has not been in the inventory since the agent started';
 
 /** Wraps an actuator to restore the real entity names before it calls the engine. Pages keep the pseudonyms. */
 function safeActuator(names: SecretPseudonymizer, inner: Actuator): Actuator {
-  const revealCall = (call: ActionCall) => (call.spec.name === 'person.page' ? call : names.reveal(call));
+  const revealCall = (call: ActionCall): ActionCall | null => {
+    const { spec } = call;
+    if (spec.name === 'person.page') return call;
+    const revealed = names.reveal(call);
+    if (spec.name !== 'command.run' && spec.name !== 'setting.change') return revealed;
+    return revealed && { ...revealed, spec: withWrittenText(revealed.spec as WrittenActionSpec, spec) };
+  };
   return {
     name: inner.name,
     get actions() {
@@ -233,6 +255,16 @@ function safeActuator(names: SecretPseudonymizer, inner: Actuator): Actuator {
       (({ object, ...rest }, done) =>
         inner.previewPatch!({ object: names.reveal(object) ?? object, ...rest }, (preview) =>
           done(names.hide(preview)),
+        )),
+    previewWritten:
+      inner.previewWritten &&
+      ((request, done) =>
+        inner.previewWritten!({ ...request, target: names.reveal(request.target) ?? request.target }, (preview) =>
+          done(
+            preview.ok
+              ? { ok: true, action: withWrittenText(names.hide(preview.action), preview.action) }
+              : names.hide(preview),
+          ),
         )),
     readBack(call, intendedAtMs, done) {
       const revealed = revealCall(call);

@@ -131,6 +131,12 @@ export function wrapActuator(
     previewPatch:
       inner.previewPatch &&
       ((request, done) => inner.previewPatch!(request, (preview) => done(ids?.previewed(preview) ?? preview))),
+    previewWritten:
+      inner.previewWritten &&
+      ((request, done) =>
+        inner.previewWritten!(ids?.requested(request) ?? request, (preview) =>
+          done(ids?.prepared(preview) ?? preview),
+        )),
     readBack(call, intendedAtMs, done) {
       try {
         inner.readBack(ids?.called(call) ?? call, intendedAtMs, done);
@@ -158,7 +164,7 @@ export function exceptionCatchingTimer(timer: Timer, onProblem: (problem: string
 
 /** Passes each call to whichever instance of an integration is open at the time. */
 export function replaceableActuator(current: () => Actuator): Actuator {
-  const { name, actions, preflight, previewPatch, cleanUp } = current();
+  const { name, actions, preflight, previewPatch, previewWritten, cleanUp } = current();
   return {
     name,
     actions,
@@ -167,5 +173,6 @@ export function replaceableActuator(current: () => Actuator): Actuator {
     preflight: preflight && ((...given) => current().preflight?.(...given)),
     cleanUp: cleanUp && ((...given) => current().cleanUp?.(...given)),
     previewPatch: previewPatch && ((...given) => current().previewPatch!(...given)),
+    previewWritten: previewWritten && ((...given) => current().previewWritten!(...given)),
   };
 }

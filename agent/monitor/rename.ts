@@ -7,6 +7,7 @@ import type { InventoryPart } from '../../model/inventory.ts';
 import type { Observation } from '../../model/observation.ts';
 import type { PreparedPatch } from '../../model/patches/prepared-patch.ts';
 import type { PatchPreview } from '../../model/patches/resource-patch.ts';
+import type { WrittenActionSpec } from '../../model/plans/written-repair.ts';
 import type { ActionCall } from '../ports.ts';
 
 /** Maps an entity id between the agent's naming and a source's. */
@@ -52,6 +53,7 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
 }
 
 export function mapActionCallIds(call: ActionCall, rename: EntityIdMapper): ActionCall {
+  if (call.spec.name === 'setting.change') return { ...call, spec: mapWrittenActionIds(call.spec, rename) };
   const spec = { ...call.spec, target: mapEntityRefId(call.spec.target, rename) } as ActionSpec;
   if (spec.name === 'resource.patch')
     return { ...call, spec: { ...spec, params: { ...spec.params, patch: renamePatch(spec.params.patch, rename) } } };
@@ -62,6 +64,14 @@ export function mapActionCallIds(call: ActionCall, rename: EntityIdMapper): Acti
   const params = { from: rename('instance', from), to: to && rename('instance', to) };
   const generation = call.generation && rename('instance', call.generation);
   return { ...call, generation, spec: { ...spec, params } };
+}
+
+export function mapWrittenActionIds(spec: WrittenActionSpec, rename: EntityIdMapper): WrittenActionSpec {
+  const target = mapEntityRefId(spec.target, rename);
+  if (spec.name === 'command.run') return { ...spec, target };
+  const { setting } = spec.params;
+  const workloadIds = setting.workloadIds.map((id) => rename('workload', id));
+  return { ...spec, target, params: { ...spec.params, setting: { ...setting, workloadIds } } };
 }
 
 export function mapPatchPreviewIds(preview: PatchPreview, rename: EntityIdMapper): PatchPreview {

@@ -92,7 +92,7 @@ export async function readMembers({
   label,
   signal,
   lifecycles,
-}: DockerActionCall): Promise<ContainerInspectInfo[]> {
+}: Pick<DockerActionCall, 'docker' | 'label' | 'signal' | 'lifecycles'>): Promise<ContainerInspectInfo[]> {
   return lifecycles.membersOf(await readContainers(docker, label, signal));
 }
 

@@ -9,4 +9,6 @@ export const dockerActions = [
   'workload.set-resources',
   'workload.rollback',
   'change.revert',
+  'command.run',
+  'setting.change',
 ] as const satisfies readonly ActionName[];

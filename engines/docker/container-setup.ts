@@ -5,7 +5,6 @@ import {
   type ContainerFacts,
   type ContainerSetup,
   generalTools,
-  isHostCapability,
 } from '../../model/investigation/container-setup.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
@@ -25,7 +24,6 @@ export async function readContainerSetup(
   const container = (await createLazyDockerClient({ socketPath })()).getContainer(name);
   const { found: settings } = await containerSettings(socketPath, name, abortSignal);
   const info = await container.inspect({ abortSignal });
-  const { Privileged, PidMode, CapAdd, Devices } = info.HostConfig;
   const processes = await processesOf(container, abortSignal).catch(() => []);
   const mayRead = hasAllBindSources(info);
   const files = new Map<string, ConfigFile>();
@@ -39,22 +37,13 @@ export async function readContainerSetup(
   }
   // Otherwise the files that were not reached would look as if they had been removed.
   abortSignal.throwIfAborted();
-  const devices: { readonly PathOnHost: string }[] = Devices ?? [];
   return {
     settings,
     processes,
     files: [...files.values()],
     containers: [factsOf(info)],
     ...(mayRead && { tools: await toolsOf(container, info, abortSignal) }),
-    privileges: [
-      Privileged ? 'privileged' : [],
-      PidMode === 'host' ? 'pid: host' : [],
-      (CapAdd ?? []).filter(isHostCapability),
-    ].flat(),
-    hostMounts: [
-      ...info.Mounts.flatMap(({ Type, Source, RW }) => (Type === 'bind' ? { path: Source, isWritable: RW } : [])),
-      ...devices.map(({ PathOnHost }) => ({ path: PathOnHost, isWritable: true })),
-    ],
+    ...hostAccessOf(info),
   };
 }
 

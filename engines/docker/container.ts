@@ -39,6 +39,10 @@ export const homeostatContainerLabels = {
   returned: 'homeostat.returned',
   /** The image's name, if the container was created from its id because the tag had moved. */
   image: 'homeostat.image',
+  /** On a container that exists for one command: the label that selects its cluster. */
+  temporaryFor: 'homeostat.temporary-for',
+  /** On such a container: the id of the one that is stopped for it. */
+  holds: 'homeostat.holds',
 } as const;
 
 export const isAddedByAgent = ({ Config }: ContainerSettings): boolean =>
@@ -114,8 +118,11 @@ export function withLabels<Container extends ContainerSettings>(
 /** Appended to Compose's hash if copied files may differ from that definition, so that `compose up` renews them. */
 export const otherFilesMark = '-other-files';
 
+/** Appended once for each variable that the agent has changed. */
+export const otherValueMark = '-other-value';
+
 export const composeDefinitionOf = ({ Config }: ContainerSettings): string | undefined =>
-  Config.Labels[dockerComposeLabels.configHash]?.replace(otherFilesMark, '');
+  Config.Labels[dockerComposeLabels.configHash]?.replace(otherFilesMark, '').replaceAll(otherValueMark, '');
 
 export const writingActionOf = ({ Config }: ContainerSettings): string | undefined =>
   Config.Labels[homeostatContainerLabels.writtenBy];

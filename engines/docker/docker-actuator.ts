@@ -3,7 +3,9 @@ import { refusedActionResponse, unknownActionResponse } from '../../model/action
 import type { ActionName, ActionSpec } from '../../model/actions.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';
-import { type DockerActionCall, dockerErrorToActionResponse } from './action-call.ts';
+import { CommandCalls } from '../shared/written/command-calls.ts';
+import { writtenPreviewOf } from '../shared/written/refused-step.ts';
+import { type DockerActionCall, dockerErrorToActionResponse, readMembers } from './action-call.ts';
 import { dockerActions } from './actions.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import type { DockerChangeKind } from './changes/recorded.ts';
@@ -35,8 +37,12 @@ import { readBackContainerRollback, rollBackContainers } from './rollback.ts';
 import { runInContainers } from './run-command.ts';
 import { readBackDockerScale, scaleDockerWorkload } from './scale.ts';
 import type { ContainerVersionHistory } from './versions.ts';
+import { previewDockerCommand, runDockerCommand } from './written/command.ts';
+import { changeDockerSetting, previewDockerSetting, readBackDockerSetting } from './written/setting.ts';
+import type { WrittenStepOptions } from './written/step-checks.ts';
+import { TemporaryContainers } from './written/temporary-containers.ts';
 
-export interface DockerActuatorOptions {
+export interface DockerActuatorOptions extends WrittenStepOptions {
   /** Label that the cluster's containers carry, such as `homeostat.cluster=orders-local`; others are never touched. */
   readonly label: string;
   readonly address?: DockerAddress;
@@ -55,7 +61,10 @@ export interface DockerActuatorOptions {
   readonly changes?: DockerChangeHistory;
 }
 
-type SupportedSpec = Extract<ActionSpec, { name: (typeof dockerActions)[number] }>;
+/** The actions whose effect can be read back. */
+type SupportedSpec = Extract<ActionSpec, { name: Exclude<(typeof dockerActions)[number], 'command.run'> }>;
+
+const previewTimeoutMs = 20_000;
 
 /**
  * Creates the actuator, which runs actions on one Docker Engine. It sends no request after an action's timeout, because
@@ -71,11 +80,15 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   const open = callOpener(options, docker);
   const recovery = new ReplacementRecovery(docker, options.label);
   const longCalls = new LongCalls();
+  const commands = new CommandCalls();
+  const temporaries = new TemporaryContainers(docker, options.label);
 
   const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
     const opened = await open(call, Date.now() + call.timeoutMs, AbortSignal.timeout(call.timeoutMs), preflight);
-    if (call.command)
-      return runInContainers(opened, call.command).catch((error) => dockerErrorToActionResponse(error, opened));
+    const { spec } = call;
+    const failed = (error: unknown) => dockerErrorToActionResponse(error, opened);
+    if (spec.name === 'command.run') return runDockerCommand({ ...opened, spec }, temporaries, options).catch(failed);
+    if (call.command) return runInContainers(opened, call.command).catch(failed);
     if (!isSupported(call.spec))
       return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
     const isLong = isOfWorkload(call) && !preflight;
@@ -84,15 +97,14 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
       return isLong ? goesOn : unknownActionResponse(`the engine has not answered within ${call.timeoutMs} ms`);
     });
     const work = () =>
-      perform(opened as DockerActionCall<SupportedSpec>, lastAddressOf, options).catch((error) =>
-        dockerErrorToActionResponse(error, opened),
-      );
+      perform(opened as DockerActionCall<SupportedSpec>, lastAddressOf, { ...options, temporaries }).catch(failed);
     if (!isLong) return Promise.race([work(), timedOut]);
     const ownWork = () => recovery.during(call, () => asOwnChange(call.spec, options.changes, work));
     return longCalls.answer(call.actionId, ownWork, timedOut);
   };
 
   const readBackEffect = async (call: ActionCall, intendedAtMs: number): Promise<EngineActionResponse> => {
+    if (call.spec.name === 'command.run') return commands.readBack(call);
     if (!isSupported(call.spec))
       return refusedActionResponse(`the Docker integration does not support ${call.spec.name}`);
     if (once.isInFlight(call.actionId)) return unknownActionResponse('the action is still in progress');
@@ -117,14 +129,27 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   return {
     name: 'docker',
     actions,
-    apply: (call, done) => void once.run(call.actionId, () => execute(call)).then(done),
+    apply(call, done) {
+      const run = () => execute(call);
+      void (call.spec.name === 'command.run' ? commands.apply(call, run) : once.run(call.actionId, run)).then(done);
+    },
+    previewWritten: writtenPreviewer(options, docker),
     preflight: preflightOf(execute),
     readBack: (call, intendedAtMs, done) => void readBackEffect(call, intendedAtMs).then(done),
     cleanUp(report) {
       if (options.lifecycles?.replacing.size) recovery.cleanUp(report);
+      temporaries.cleanUp(report);
     },
   };
 }
+
+const writtenPreviewer = (options: DockerActuatorOptions, docker: LazyDockerClient) =>
+  writtenPreviewOf(async (request) => {
+    const { label, lifecycles = new ContainerLifecycles() } = options;
+    const access = { docker: await docker(), signal: AbortSignal.timeout(previewTimeoutMs) };
+    const preview = { ...options, ...access, members: await readMembers({ ...access, label, lifecycles }) };
+    return request.kind === 'command' ? previewDockerCommand(preview, request) : previewDockerSetting(preview, request);
+  });
 
 function callOpener(options: DockerActuatorOptions, docker: LazyDockerClient) {
   return async (
@@ -184,9 +209,9 @@ function asOwnChange(
 function perform(
   call: DockerActionCall<SupportedSpec>,
   lastAddressOf: (instanceId: string) => string | null,
-  { versions, changes }: DockerActuatorOptions,
+  options: DockerActuatorOptions & { readonly temporaries: TemporaryContainers },
 ): Promise<EngineActionResponse> {
-  const { spec } = call;
+  const [{ spec }, { versions, changes }] = [call, options];
   switch (spec.name) {
     case 'instance.restart':
       return restartContainer({ ...call, spec });
@@ -204,6 +229,8 @@ function perform(
       return rollBackContainers({ ...call, spec }, versions);
     case 'change.revert':
       return undoDockerChange({ ...call, spec }, changes);
+    case 'setting.change':
+      return changeDockerSetting({ ...call, spec }, options);
   }
 }
 
@@ -231,6 +258,8 @@ function inspectEffect(
       return readBackContainerRollback({ ...call, spec });
     case 'change.revert':
       return readBackDockerUndo({ ...call, spec }, changes);
+    case 'setting.change':
+      return readBackDockerSetting({ ...call, spec });
   }
 }
 

@@ -1,6 +1,6 @@
 import type { ClusterEvent, EventName } from '../../model/observation.ts';
 import { homeostatContainerLabels, matchesDockerLabel } from './container.ts';
-import { interimRoleOf } from './replace/interim-names.ts';
+import { interimRoleOf, isTemporaryName } from './replace/interim-names.ts';
 
 /** The fields that the agent uses from one message of Docker's `GET /events`. */
 export interface DockerEvent {
@@ -67,7 +67,7 @@ export function dockerEventToClusterEvent(
 ): ClusterEvent | null {
   const attributes = event.Actor.Attributes ?? {};
   // The end of a container that the agent is replacing is no event of its instance.
-  if (interimRoleOf(attributes.name ?? '')) return null;
+  if (interimRoleOf(attributes.name ?? '') || isTemporaryName(attributes.name ?? '')) return null;
   const isOurs = event.Type === 'container' && matchesDockerLabel(attributes, clusterLabel);
   const id = knownId ?? (isOurs ? (attributes[homeostatContainerLabels.instance] ?? attributes.name) : undefined);
   // The health status is part of the action: `health_status: healthy`.

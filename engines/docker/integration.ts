@@ -99,7 +99,7 @@ export const dockerIntegration: Integration<typeof settings> = {
     const { checkDocker } = await import('./check.ts');
     return checkDocker(given.socketPath, labelOf(given, clusterId), signal);
   },
-  async open(given, { clusterId, clock, timer, calls, kept: store, changeStore, isStopped }) {
+  async open(given, { clusterId, clock, timer, calls, kept: store, changeStore, isStopped, agentPaths }) {
     const [{ dockerCollector }, { dockerActuator }, { ContainerVersionHistory }, { DockerChangeHistory }] =
       await Promise.all([
         import('./docker-collector.ts'),
@@ -121,7 +121,9 @@ export const dockerIntegration: Integration<typeof settings> = {
       shutdownGraceMs: given.shutdownGrace,
     });
     const { lastAddressOf, removed, lifecycles } = collector;
-    const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles });
+    const readSetup = async (name: string, signal: AbortSignal) =>
+      (await import('./container-setup.ts')).readContainerSetup(given.socketPath, name, signal);
+    const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles, agentPaths, readSetup });
     return { ok: true, collector, actuator };
   },
 };

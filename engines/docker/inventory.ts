@@ -20,7 +20,7 @@ import { learnContainerSecrets } from './container-secrets.ts';
 import type { ContainerHistory } from './history.ts';
 import { showsServiceSigns } from './one-shot.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
-import { isKeptAside } from './replace/interim-names.ts';
+import { isKeptAside, isTemporaryName } from './replace/interim-names.ts';
 import { dockerScaleRangeOf } from './scale-range.ts';
 import { containerAliases, containerEdges, type MountedHostsOf } from './services.ts';
 import { sourcesOfContainer } from './sources.ts';
@@ -86,7 +86,9 @@ export async function readContainers(
   const first = await inspectAll();
   // A container that is gone may have a successor that the list lacked. Without it, a deploy would look like a removal.
   const inspected = first.includes(null) ? await inspectAll() : first;
-  const containers = inspected.filter((container) => container !== null).filter((one) => !isKeptAside(one));
+  const containers = inspected
+    .filter((container) => container !== null)
+    .filter((one) => !isKeptAside(one) && !isTemporaryName(one.Name));
   for (const container of containers) learnContainerSecrets(container);
   return containers.sort((a, b) => Date.parse(a.Created) - Date.parse(b.Created) || (a.Name < b.Name ? -1 : 1));
 }

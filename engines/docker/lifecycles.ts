@@ -219,9 +219,9 @@ export class ContainerLifecycles {
   }
 
   /** Runs a restart so that the exit during it is not reported as a crash. */
-  async whileRestarting({ Id }: ContainerInspectInfo, restart: () => Promise<unknown>): Promise<void> {
+  whileRestarting<Result>({ Id }: ContainerInspectInfo, restart: () => Promise<Result>): Promise<Result> {
     this.#restartedAtMs.set(Id, Number.POSITIVE_INFINITY);
-    await restart().finally(() => this.#restartedAtMs.set(Id, Date.now()));
+    return restart().finally(() => this.#restartedAtMs.set(Id, Date.now()));
   }
 
   #lifecycleOf(container: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): ContainerLifecycle {

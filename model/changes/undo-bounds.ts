@@ -19,7 +19,6 @@ export const undoRefusals = {
   hostFile: phrase('the agent does not write files on the host; restore {0}, and restart its container'),
   switchedOff: phrase('recreating containers is off; set `rollback: true` in the settings of the integration'),
   volumes: phrase('it changed which volumes are mounted'),
-  stateful: phrase('{0} has a stateful role'),
   protection: phrase('the undo would remove a protection, which needs `limits.undoProtections: true` in the policy'),
 } as const;
 

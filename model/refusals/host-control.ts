@@ -5,7 +5,8 @@ import { t } from '../messages/language.ts';
 const runtimeSocket = /(docker|containerd|podman|crio)\.sock$|^\/(var\/?)?(run(\/(containerd|podman|crio))?)?$/;
 const systemFolder =
   /^\/(etc|root|home|usr|s?bin|lib|boot|dev|var\/spool)?$|^\/(proc|sys|var\/lib\/(docker|kubelet))(\/|$)/;
-const systemFile = /^\/etc\/(cron|sudoers|systemd|passwd|shadow)|\/\.ssh(\/|$)|^\/dev\/([shv]d|xvd|nvme|mapper|mem$)/;
+const systemFile =
+  /^\/etc\/(cron|sudoers|systemd|passwd|shadow|ld\.so|profile|pam\.d|ssh\/|docker\/)|^\/(usr\/(local\/)?)?s?bin\/|\/\.ssh(\/|$)|^\/dev\/([shv]d|xvd|nvme|mapper|mem$)/;
 
 /** Whether an absolute path is this folder or lies below it. */
 export const holds = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder.replace(/\/+$/, '')}/`);

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { dockerActions } from '../../engines/docker/actions.ts';
 import type { ActionSpec } from '../../model/actions.ts';
+import type { WrittenStepRequest } from '../../model/plans/written-repair.ts';
 import { actionOn } from '../agent/guard/fixture.ts';
 import { canRun } from '../servers/availability.ts';
 import { DockerApp, type DockerShape } from './conformance/docker-app.ts';
@@ -9,6 +10,7 @@ import { isNightly } from './fixture/nightly.ts';
 import { type PrivateDockerEngine, startPrivateDockerEngine } from './fixture/private-docker-engine.ts';
 import { until } from './fixture/until.ts';
 import { openDriver } from './kubernetes/capacity-apis.ts';
+import { commandStep, variableStep } from './written/steps.ts';
 
 /* Predicted against measured, for every action, on a real engine (docs/measurements/conformance.md). */
 
@@ -21,6 +23,8 @@ interface Variant extends Expected {
   readonly fault?: (app: DockerApp) => string;
   /** Makes the change that the action undoes. */
   readonly change?: (app: DockerApp) => Promise<unknown>;
+  /** The step from which the integration prepares the action. */
+  readonly written?: (app: DockerApp) => WrittenStepRequest;
 }
 
 const rollback = { release: 'app:2', params: { toVersion: 'app:1' } };
@@ -52,6 +56,8 @@ const variants: Record<(typeof dockerActions)[number], readonly [Variant, ...Var
     },
     { name: 'of a removal', change: ({ id, docker }) => docker(`stop ${id}-2`).then(() => docker(`rm ${id}-2`)) },
   ],
+  'command.run': [{ written: ({ id }) => commandStep(`${id}-1`, 'true') }],
+  'setting.change': [{ written: ({ id }) => variableStep(id, 'LEVEL', '2') }],
 };
 
 async function undoOf(app: DockerApp, change: NonNullable<Variant['change']>): Promise<ActionSpec> {
@@ -86,8 +92,8 @@ describe.runIf(canRun('dockerd', 'compose'))('an action does what the guard and 
   afterAll(() => engine?.stop(), 120_000);
 
   for (const [index, { action, variant, tool }] of cases.entries()) {
-    const { name, replicas = 2, params, release, fault, change } = variant;
-    if (!isNightly && !(tool === 'compose' && (replicas === 1 || change))) continue;
+    const { name, replicas = 2, params, release, fault, change, written } = variant;
+    if (!isNightly && !(tool === 'compose' && (replicas === 1 || change || written))) continue;
     test.concurrent(`${[action, name].join(' ').trim()}: docker ${tool}`, async ({ onTestFinished }) => {
       const { socketPath } = engine;
       const driver = await openDriver('docker', { socketPath, label: `case=case${index}`, rollback: true });
@@ -95,6 +101,7 @@ describe.runIf(canRun('dockerd', 'compose'))('an action does what the guard and 
       await using app = new DockerApp(socketPath, driver, `case${index}`, { tool, replicas });
       await app.deploy('app:1');
       if (change) return await new Trial(app).undo(() => undoOf(app, change), variant);
+      if (written) return await new Trial(app).runWritten(written(app), variant);
       const installed = await app.objects();
       if (release) await app.deploy(release);
       const spec = actionOn(action, action.startsWith('instance.') ? `${app.id}-1` : app.id, params);

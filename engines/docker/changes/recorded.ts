@@ -8,7 +8,7 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { exposureOf } from '../../shared/change-sets.ts';
 import { redactedFieldChange } from '../../shared/field-change.ts';
-import { containerInstanceIdOf, isContainerReplaceable } from '../container.ts';
+import { isContainerReplaceable } from '../container.ts';
 import { composeSourceOf, composeUpCommand } from '../sources.ts';
 import type { ComposeStep } from './compose-runs.ts';
 import { definitionPath, type KeptContainer, kindOfSetting, restoredFieldsOf, type SettingEdit } from './settings.ts';
@@ -117,7 +117,7 @@ function traitsOf({ kind, edits: all, takesBack }: RecordedDockerChange): Change
 }
 
 export function whyDockerChangeStays(entry: RecordedDockerChange, mayRecreate: boolean): Statement | undefined {
-  const { kind, by, object, edits, earlier, step } = entry;
+  const { kind, by, object, edits, step } = entry;
   if (by === agentAuthor) return templated(undoRefusals.own);
   if (kind === 'file') return templated(step ? copiedFile : undoRefusals.hostFile, object.name);
   if (kind === 'limits') return undefined;
@@ -129,8 +129,6 @@ export function whyDockerChangeStays(entry: RecordedDockerChange, mayRecreate: b
   if (edits.some(({ path }) => kindOfSetting(path) === 'volumes')) return templated(undoRefusals.volumes);
   if (exposureOf(restored).credentials.length > 0) return templated(undoRefusals.credential);
   if (restored.length > fieldsShownMax || edits[0]?.path === definitionPath) return templated(undoRefusals.incomplete);
-  const stateful = earlier.find((container) => !isContainerReplaceable(container));
-  if (stateful) return templated(undoRefusals.stateful, containerInstanceIdOf(stateful));
   return mayRecreate ? undefined : templated(undoRefusals.switchedOff);
 }
 

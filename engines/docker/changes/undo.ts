@@ -103,6 +103,7 @@ export async function undoDockerChange(
       isDone,
       settingsFor,
       coversGuest,
+      mayHoldData: true,
     });
   }
   const outdated = own.filter((container) => !isDone(container));

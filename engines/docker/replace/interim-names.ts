@@ -16,6 +16,13 @@ export const interimRoleOf = (name: string) => prefix.exec(name)?.[1] as Interim
 
 export const withoutInterimRole = (name: string): string => name.replace(prefix, '');
 
+const temporaryPrefix = 'homeostat-temporary_';
+
+/** The name of a container that exists for one command. It is never a replica, whatever labels its image has. */
+export const temporaryName = (id: string): string => temporaryPrefix + id;
+
+export const isTemporaryName = (name: string): boolean => name.replace(/^\//, '').startsWith(temporaryPrefix);
+
 export const keptImageRepository = 'homeostat-kept';
 const keptPrefix = `${keptImageRepository}_`;
 

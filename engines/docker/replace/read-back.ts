@@ -29,7 +29,9 @@ export async function readBackAfterRecovery(
     member.RestartCount === 0 &&
     Date.parse(member.Created) < intendedAtMs &&
     Date.parse(member.State.StartedAt) > intendedAtMs;
-  const replaces = call.spec.name === 'workload.rollback' || call.spec.name === 'change.revert';
+  const { spec } = call;
+  const isVariable = spec.name === 'setting.change' && spec.params.setting.applies === 'recreate';
+  const replaces = isVariable || spec.name === 'workload.rollback' || spec.name === 'change.revert';
   const restarted = replaces && members.find(wasRestarted);
   return restarted
     ? partialActionResponse(`${detail}; ${containerInstanceIdOf(restarted)}: the old container was started again`)

@@ -40,6 +40,8 @@ interface Roll {
   readonly settingsFor: (container: ContainerInspectInfo) => ContainerSettings;
   /** Whether the plan covers a container that shares a replaced one's namespace, and so must be replaced with it. */
   readonly coversGuest: (guest: ContainerInspectInfo) => boolean;
+  /** The guard has asked a person if the workload holds data. Its volumes are kept. */
+  readonly mayHoldData?: boolean;
 }
 
 /**
@@ -97,7 +99,7 @@ export async function rollContainers(call: DockerActionCall, roll: Roll): Promis
 async function whyNotReplaced(
   { docker, signal }: DockerActionCall,
   outdated: readonly ContainerInspectInfo[],
-  { members, coversGuest }: Roll,
+  { members, coversGuest, mayHoldData }: Roll,
 ): Promise<string | undefined> {
   const covered = members.filter((other) => coversGuest(other) && outdated.some((host) => isGuestOf(other, host)));
   // A guest may belong to another project, and lack the cluster's label.
@@ -107,7 +109,7 @@ async function whyNotReplaced(
   );
   for (const container of [...outdated, ...covered]) {
     const id = containerInstanceIdOf(container);
-    if (!isContainerReplaceable(container)) return `${id} has a stateful role`;
+    if (!mayHoldData && !isContainerReplaceable(container)) return `${id} has a stateful role`;
     if (container.HostConfig.AutoRemove) return `${id} is removed by the engine when it stops (--rm)`;
     const guest = others.find((other) => isGuestOf(other, container));
     if (guest) return `${guest.Name.slice(1)} shares a namespace of ${id}, and would lose it; deploy both yourself`;
@@ -115,7 +117,7 @@ async function whyNotReplaced(
   return undefined;
 }
 
-function isHealthy(container: ContainerInspectInfo): boolean {
+export function isHealthy(container: ContainerInspectInfo): boolean {
   return containerStateOf(container) === 'running' && container.State.Health?.Status !== 'unhealthy';
 }
 

@@ -59,7 +59,6 @@ export const changeSetTexts = {
   'recreating containers is off; set `rollback: true` in the settings of the integration':
     '컨테이너 재생성이 꺼져 있습니다. 연동 설정에 `rollback: true`를 설정하세요',
   'it changed which volumes are mounted': '마운트되는 볼륨이 바뀐 변경입니다',
-  '{0} has a stateful role': '{0}에 상태 저장 역할이 있습니다',
   'Compose copied {0} into the container; restore its content, and run `docker compose up --force-recreate`':
     'Compose가 {0} 파일을 컨테이너에 복사했습니다. 내용을 복원한 뒤 `docker compose up --force-recreate`를 실행하세요',
   'it was reported from outside, and no engine has its earlier values':

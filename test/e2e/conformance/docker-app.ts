@@ -54,6 +54,7 @@ export class DockerApp implements Subject {
       .sort((a, b) => a.Name.localeCompare(b.Name))
       .map(({ Config, HostConfig: { Memory, MemorySwap, NanoCpus }, State, NetworkSettings }) => ({
         image: Config.Image,
+        variables: Config.Env,
         configHash: Config.Labels['com.docker.compose.config-hash'],
         limits: { Memory, MemorySwap, NanoCpus },
         isRunning: State.Running,

@@ -12,7 +12,9 @@ import type { Action } from '../../../model/action.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
 import { lastingChangeOf, type OutstandingChange } from '../../../model/changes/outstanding-change.ts';
 import type { InventoryPart } from '../../../model/inventory.ts';
+import type { WrittenStepRequest } from '../../../model/plans/written-repair.ts';
 import { guardInputFor, policyWith, testCluster } from '../../agent/guard/fixture.ts';
+import { prepared } from '../written/steps.ts';
 
 /** One workload on a real engine. Everything but `see` and `actuator` bypasses the product. */
 export interface Subject {
@@ -65,6 +67,18 @@ export class Trial {
       expect(outstandingChanges(this.#knowledge)).toEqual([]);
     }
     expect(await this.#subject.objects(), change ? 'restored' : 'changed, but not in the ledger').toEqual(declared);
+  }
+
+  /** A command must change nothing that the engine declares, and the undo of a setting must restore all of it. */
+  async runWritten(request: WrittenStepRequest, expected: Expected): Promise<void> {
+    await this.#subject.see();
+    const declared = await this.#subject.objects();
+    const action = await this.take(await prepared(this.#subject.actuator, request), expected);
+    if (action.undo && !expected.isRefused) {
+      expect(await this.#subject.objects(), 'changed').not.toEqual(declared);
+      await this.take(action.undo, { isUpperBound: true }, action);
+    }
+    expect(await this.#subject.objects(), 'restored').toEqual(declared);
   }
 
   /** @param prepare makes a change, and returns the action that undoes it */
