@@ -206,7 +206,7 @@ describe.runIf(canRun('docker', 'example-image'))('a written step on a real engi
     expect((await readBack(actuator, callOf(spec))).status).toBe('refused');
     expect((await applied(actuator, callOf(spec))).status).toBe('ok');
     expect([
-      await docker('exec', app.instance, 'printenv', 'POOL'),
+      await docker('exec', app.instance, 'sh', '-c', 'echo $POOL'),
       (await readBack(actuator, callOf(spec))).status,
     ]).toEqual(['20', 'ok']);
     const changes = (await driver.see()).recordedChanges?.filter(
@@ -214,7 +214,7 @@ describe.runIf(canRun('docker', 'example-image'))('a written step on a real engi
     );
     expect(changes).toMatchObject([{ isOwn: true }]);
     expect((await applied(actuator, callOf(undoOf(spec)))).status).toBe('ok');
-    expect(await docker('exec', app.instance, 'printenv', 'POOL')).toBe('1');
+    expect(await docker('exec', app.instance, 'sh', '-c', 'echo $POOL')).toBe('1');
   });
 
   test('a read-only file of a crash-looping container is edited in place, and restored byte for byte', async () => {

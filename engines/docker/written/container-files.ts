@@ -10,7 +10,8 @@ import { refusedStep } from '../../shared/written/refused-step.ts';
 import type { DockerActionCall } from '../action-call.ts';
 import { containerInstanceIdOf } from '../container.ts';
 import { nullIfNotFound } from '../inventory.ts';
-import { hasAllBindSources, readConfigArchive } from '../mounted-configs.ts';
+import { hasAllBindSources } from '../mounted-configs.ts';
+import { readConfigArchive } from '../mounted-files.ts';
 import { missingBindSourceOf } from '../replace/copied-files.ts';
 import { tarFiles, tarTypes } from '../tar-files.ts';
 
