@@ -64,7 +64,7 @@ const slow = [
   'test/{api/{ingest,traced-calls},chatops/{conversation,discord,orders},web/sign-in}.test.ts',
   'test/{bench/prediction/generate,cli/{backtest-malformed-input,demo-next-command},tools/type-schemas}.test.ts',
   'test/{custom-actions/agent,engines/{flink/flink,kafka/consumer-lag}}.test.ts',
-  'test/{investigations/{always,direct-answers,named-moves},views/{entities,policy-matrix-properties}}.test.ts',
+  'test/{investigations/{always,direct-answers,model-actions},views/{entities,policy-matrix-properties}}.test.ts',
 ];
 const integration = [...startPrograms, ...slow];
 

@@ -70,8 +70,6 @@ export type CoreInput =
       readonly type: 'drafted';
       readonly requestId: string;
       readonly answer: LanguageModelResponse;
-      /** Set if the model only checks this reply, and goes on working. */
-      readonly checker?: { readonly personId: string; readonly idempotencyKey: string };
     }
   | {
       readonly type: 'inferred';

@@ -3,10 +3,8 @@ import type { InstanceCommand } from '../model/actions/custom-action.ts';
 import type { ActionName, ActionSpec } from '../model/actions.ts';
 import type { Notification, NotificationMessage, PagedGroup } from '../model/alerts/paging.ts';
 import type { FleetUpdate } from '../model/cluster/fleet.ts';
-import type { CommandResult } from '../model/command.ts';
 import type { ActionId, EntityRef, IncidentId } from '../model/entity.ts';
-import type { DraftBrief, DraftSubjects } from '../model/investigation/investigated-draft.ts';
-import type { ToolFact } from '../model/investigation/investigation.ts';
+import type { DraftSubjects } from '../model/investigation/findings.ts';
 import type { Observation } from '../model/observation.ts';
 import type { PatchPreview, PatchRequest } from '../model/patches/resource-patch.ts';
 import type { Plan, Rehearsal } from '../model/plan.ts';
@@ -278,9 +276,7 @@ export interface LanguageModelRequest {
   readonly replySchema: Readonly<Record<string, unknown>>;
   readonly timeoutMs: number;
   readonly maxCompletionTokens: number;
-  /** Set if the model is to read with the investigator's tools before it replies. */
-  readonly investigation?: DraftBrief;
-  /** Set if `user` is a brief. The budgets of `llm.ask` apply, and the reply's texts are stored outside the journal. */
+  /** Set if it is about an incident. The budgets of `llm.ask` apply, and the reply's texts are stored outside the journal. */
   readonly question?: BriefQuestion;
   /** The most tokens that it may use, if not those of `llm.ask.perQuestion`. */
   readonly tokensMax?: number;
@@ -293,8 +289,7 @@ export type LanguageModelResponse =
       readonly model: string;
       readonly promptTokens: number;
       readonly completionTokens: number;
-      /** After an investigation: the facts that the model was sent. */
-      readonly shown?: readonly ToolFact[];
+      /** What the model has read with its tools. */
       readonly subjects?: DraftSubjects;
       readonly transcriptId?: string;
     }
@@ -309,11 +304,8 @@ export type LanguageModelResponse =
       readonly transcriptId?: string;
     };
 
-/** Dry-runs a reply that the model is considering. Nothing is proposed or journaled. */
-export type DraftChecker = (reply: LanguageModelResponse, done: (result: CommandResult<Statement>) => void) => void;
-
 export interface LanguageModel {
-  ask(request: LanguageModelRequest, done: (answer: LanguageModelResponse) => void, check?: DraftChecker): void;
+  ask(request: LanguageModelRequest, done: (answer: LanguageModelResponse) => void): void;
 }
 
 /** Rehearses plans on a model of the cluster that knows only what collectors saw. */

@@ -328,7 +328,7 @@ class PortShell implements AgentShell {
         );
         return;
       case 'draft':
-        this.#askModel(request);
+        ports.model?.ask(request.request, (answer) => this.push({ type: 'drafted', requestId: request.requestId, answer }));
         return;
       case 'infer': {
         const { id, model, input } = request;
@@ -357,22 +357,6 @@ class PortShell implements AgentShell {
       default:
         request satisfies never;
     }
-  }
-
-  #askModel(asked: Extract<CoreRequest, { type: 'draft' }>): void {
-    const { model } = this.#ports;
-    const { request } = asked;
-    const input = { type: 'drafted', requestId: asked.requestId } as const;
-    let checks = 0;
-    model?.ask(
-      request,
-      (answer) => this.push({ ...input, answer }),
-      (answer, done) => {
-        const checker = { personId: 'draft-check', idempotencyKey: `${asked.requestId}/${++checks}` };
-        this.#commandCallbacks.set(commandIdempotencyKey(checker), [done]);
-        this.push({ ...input, answer, checker });
-      },
-    );
   }
 
   #answer(caller: ProposalCaller, result: CommandResult<Statement>): void {

@@ -3,7 +3,6 @@ import { basename, dirname, join } from 'node:path';
 import type { FailureModel } from '../agent/analyze/predict/failure/failure-model.ts';
 import { parseFailureModel } from '../agent/analyze/predict/failure/parse-model.ts';
 import { parsePolicy } from '../agent/guard/parse-policy.ts';
-import type { LlmSystemPrompts } from '../agent/plan/model/options.ts';
 import { playbookOfferingAction, whyActionCannotBeOffered } from '../agent/plan/playbooks/offered-actions.ts';
 import { type ParsedPlaybook, type Playbook, parsePlaybook } from '../agent/plan/playbooks/playbook.ts';
 import { withConfiguredNames } from '../agent/policy/lint/rule-defects.ts';
@@ -206,10 +205,4 @@ export function loadDiskModel(): FailureModel | undefined {
   const text = readTextOrProblem(diskModelFile());
   const parsed = text.ok ? parseFailureModel(text.text) : text;
   return parsed.ok ? parsed.model : undefined;
-}
-
-/** Loads the LLM prompts that ship with the product. */
-export function loadPrompts(): LlmSystemPrompts {
-  const read = (name: string) => readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
-  return { plan: read('plan.md'), objection: read('objection.md'), parameters: read('parameters.md'), writing: read('write-steps.md') };
 }

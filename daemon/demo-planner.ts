@@ -11,7 +11,7 @@ import { currentLocale } from '../model/messages/language.ts';
 import type { BriefQuestion } from '../model/plans/brief.ts';
 import { minuteMs, secondMs } from '../model/time.ts';
 import type { SimWorld } from '../sim/world.ts';
-import { loadPrompts } from './agent-files.ts';
+import { loadPrompts } from '../investigate/prompts.ts';
 import { standInReply } from './demo-stand-in.ts';
 import { systemTime } from './system-clock.ts';
 

@@ -1,7 +1,6 @@
 import { recallSince } from '../agent/knowledge/recall.ts';
-import type { DraftChecker, LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
+import type { LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
 import type { IncidentId } from '../model/entity.ts';
-import type { DraftBrief } from '../model/investigation/investigated-draft.ts';
 import type {
   DailyLlmUsage,
   InvestigationAnswer,
@@ -106,13 +105,12 @@ export class Investigations implements Investigator {
     );
   }
 
-  /** The planner's model, extended to briefs and to the requests that ask for an investigation. */
+  /** The planner's model, extended by the budgets, the tools and the findings of a request about an incident. */
   withTools(model: LanguageModel): LanguageModel {
     return {
-      ask: (request, done, checker) => {
-        const { question, investigation } = request;
-        if (question) void this.#track(this.#drafter.answerBrief(model, request, question)).then(done);
-        else if (investigation) void this.draftPlan(investigation, checker).then(done);
+      ask: (request, done) => {
+        const { question } = request;
+        if (question) void this.#track(this.#drafter.answer(model, { ...request, question })).then(done);
         else model.ask(request, done);
       },
     };
@@ -122,11 +120,6 @@ export class Investigations implements Investigator {
     const { consultant } = this.#options;
     const used = consultant && this.store.usedSince(nowMs - dayMs);
     return used ? consultant.dailyUsage(used) : null;
-  }
-
-  /** Lets the LLM investigate an incident and draft its repair. The reply is only text: the planner checks and proposes it. */
-  draftPlan(brief: DraftBrief, checker?: DraftChecker): Promise<LanguageModelResponse> {
-    return this.#track(this.#drafter.draft(brief, checker));
   }
 
   #track(answer: Promise<LanguageModelResponse>): Promise<LanguageModelResponse> {

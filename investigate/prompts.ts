@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { redactText } from '../agent/knowledge/redact.ts';
 import { withoutPromptInjection } from '../agent/monitor/logs/prompt-injection.ts';
-import { llmLanguageNames } from '../agent/plan/model/options.ts';
+import { type LlmSystemPrompts, llmLanguageNames } from '../agent/plan/model/options.ts';
 import { packageRoot } from '../config/package-root.ts';
 import { causeKinds } from '../model/incident.ts';
 import type { InvestigationToolCall, LlmUsage } from '../model/investigation/investigation.ts';
@@ -68,10 +68,10 @@ export function investigationUserPrompt(
   return write(rules.map(toPromptData), model?.map(toPromptData));
 }
 
-/** A task with as many of the facts as fit in `bytesMax`. */
-export function promptWithFacts(task: object, looks: readonly InvestigationToolCall[], bytesMax: number): string {
-  const fitting = fitToBudget(looks, bytesMax - bytesOf(serializeForLlm({ ...task, found: [] })));
-  return serializeForLlm({ ...task, found: fitting.map(toPromptData) });
+/** As many of the facts as fit in `bytesMax`. */
+export function promptWithFacts(looks: readonly InvestigationToolCall[], bytesMax: number): string {
+  const fitting = fitToBudget(looks, bytesMax - bytesOf(serializeForLlm({ found: [] })));
+  return serializeForLlm({ found: fitting.map(toPromptData) });
 }
 
 /** Serializes a tool call's result within `bytesMax`, always keeping at least one fact. */
@@ -139,3 +139,14 @@ export function serializeForLlm(data: object): string {
 
 export const promptText = (name: string) =>
   readFileSync(join(packageRoot(), 'investigate', 'llm', 'prompts', name), 'utf8');
+
+/** Loads the prompts of the request about an incident. */
+export const loadPrompts = (): LlmSystemPrompts => ({
+  plan: promptText('plan.md'),
+  objection: promptText('objection.md'),
+  parameters: promptText('parameters.md'),
+  steps: promptText('steps.md'),
+  action: promptText('action.md'),
+  patch: promptText('patch.md'),
+  writing: promptText('write-steps.md'),
+});

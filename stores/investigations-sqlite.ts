@@ -1,7 +1,7 @@
 import { DatabaseSync, type SQLInputValue } from 'node:sqlite';
 import { ensurePrivateFile } from '../config/state-files.ts';
 import type { Incident } from '../model/incident.ts';
-import type { StoredInvestigationReport } from '../model/investigation/investigated-draft.ts';
+import type { StoredInvestigationReport } from '../model/investigation/findings.ts';
 import type { LlmUsage } from '../model/investigation/investigation.ts';
 import { checkStoreFormat, markStoreFormat } from './format-version.ts';
 

@@ -7,7 +7,7 @@ import type {
   DraftDiff,
   InvestigationReport,
   StoredInvestigationReport,
-} from '../model/investigation/investigated-draft.ts';
+} from '../model/investigation/findings.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { diffLines } from '../model/patches/patch-lines.ts';

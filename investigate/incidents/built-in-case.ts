@@ -1,6 +1,6 @@
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import type { LlmInvestigator } from '../llm-investigator.ts';
-import { DraftSession, explainOnly } from './draft-session.ts';
+import { ToolReading } from './tool-reading.ts';
 
 /* A made-up fault for `doctor`. Its cause shows only to a model that reads on, about the service `ledger`. */
 
@@ -18,7 +18,7 @@ function factsFor(call: ToolCall) {
 
 /** Runs the real prompts, tool loop and budget on the case. It sends nothing about the cluster. */
 export async function investigateBuiltInCase(consultant: LlmInvestigator) {
-  const session = new DraftSession(consultant, async (call) => ({
+  const reading = new ToolReading(consultant, async (call) => ({
     by: 'model',
     tool: call.tool,
     about: '',
@@ -26,11 +26,11 @@ export async function investigateBuiltInCase(consultant: LlmInvestigator) {
     leftOut: 0,
     problem: null,
   }));
-  session.tell(finding);
-  const result = await session.run(explainOnly, consultant.investigationBudget, new AbortController().signal);
+  reading.tell(finding);
+  const result = await reading.explain(consultant.investigationBudget, new AbortController().signal);
   return {
     ...result,
-    hasLooked: session.looks.some(({ by }) => by === 'model'),
-    isSolved: JSON.stringify(session.report).includes(movedPort),
+    hasLooked: reading.looks.some(({ by }) => by === 'model'),
+    isSolved: JSON.stringify(result.report).includes(movedPort),
   };
 }

@@ -3,6 +3,7 @@ import type { Condition } from '../../model/conditions/condition.ts';
 import { conditionLinesWithoutFix } from '../../model/conditions/condition-lines.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import type { InvestigationReport } from '../../model/investigation/findings.ts';
 import type { InvestigationToolCall, LlmUsage } from '../../model/investigation/investigation.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
 import type { Brief } from '../../model/plans/brief.ts';
@@ -11,7 +12,7 @@ import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { type InvestigationView, reportView } from '../../views/investigation.ts';
 import { sanitizeText } from '../../views/query/sanitize.ts';
 import type { LlmInvestigator } from '../llm-investigator.ts';
-import { DraftSession, explainOnly } from './draft-session.ts';
+import { ToolReading } from './tool-reading.ts';
 
 export interface ExplainRequest {
   readonly findings: readonly Condition[];
@@ -60,20 +61,20 @@ export async function explainConditions(
     const progress = (done: number, reading: string | null) =>
       onProgress?.({ finding, done, total: groups.length, reading, tokens: spent('tokens') });
     progress(index, null);
-    const session = new DraftSession(consultant, (call) => {
+    const tools = new ToolReading(consultant, (call) => {
       progress(index, sanitizeText([...new Set([call.tool, ...Object.values(call)])].join(' ')));
       return callTool(call);
     });
     const allowed = signal.aborted ? 'CANCELLED' : consultant.allowance(spent, consultant.investigationBudget);
-    let view = viewOf(session, consultant, 0, String(allowed));
+    let view = viewOf(null, consultant, 0, String(allowed));
     if (typeof allowed !== 'string') {
-      session.tell(inLanguage('en', () => group.flatMap((condition) => conditionLinesWithoutFix(condition))));
-      await session.open({ entity: finding.entity, namespace: finding.object.namespace }, inventory);
-      session.tell(linesOf(await briefOf(group)));
-      const { reply, spent: usage } = await session.run(explainOnly, allowed, signal);
+      tools.tell(inLanguage('en', () => group.flatMap((condition) => conditionLinesWithoutFix(condition))));
+      await tools.open({ entity: finding.entity, namespace: finding.object.namespace }, inventory);
+      tools.tell(linesOf(await briefOf(group)));
+      const { reply, report, spent: usage } = await tools.explain(allowed, signal);
       usages.push(usage);
       view = viewOf(
-        session,
+        report,
         consultant,
         usage.tokens,
         'text' in reply ? 'REPLY_SHAPE' : [reply.problem, reply.reason].filter(Boolean).join(': '),
@@ -89,12 +90,12 @@ export async function explainConditions(
   };
 }
 
-/** Each fact gets an id from the session, by which the model cites it, so the brief's own numbers are left out. */
+/** Each fact gets a number by which the model cites it, so the brief's own numbers are left out. */
 const linesOf = ({ text }: Brief): string[] => text.split('\n').flatMap((line) => line.replace(/^\[\d+\] /, '') || []);
 
 /** @param problem why there is no report, if there is none */
 function viewOf(
-  { report }: DraftSession,
+  report: InvestigationReport | null,
   { access }: LlmInvestigator,
   tokens: number,
   problem: string,

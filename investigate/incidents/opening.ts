@@ -8,7 +8,7 @@ import type { ToolCall } from '../../views/answers/tool-call.ts';
 import { truncateFacts } from '../prompts.ts';
 import { mentionsErrorOrWarning } from '../tools/text-tools.ts';
 
-/* What is read before the first request. It saves turns, and is all that a model without tool calls gets. */
+/* What is read ahead where there is no brief. It saves turns, and is all that a model without tool calls gets. */
 
 export interface InvestigationSubject {
   readonly entity: EntityRef;
@@ -43,7 +43,6 @@ export function failingInstances(entities: readonly EntityRef[], inventory: Inve
 export function openingCalls(
   { entity: about, incident, namespace, alertRules = [], failing = [] }: InvestigationSubject,
   inventory: Inventory | null,
-  isAlways: boolean,
 ): ToolCall[] {
   const entity = entityKey(about);
   const owner = entityKey(workloadOrSelf(about, inventory));
@@ -60,7 +59,6 @@ export function openingCalls(
       .map((tool) => ({ tool, entity })),
     ...[...new Set(alertRules)].slice(-runbooksMax).map((search) => ({ tool: 'runbooks' as const, search })),
   ];
-  if (!isAlways) return calls;
   const place = namespace ?? owner.split('/').slice(1).at(-2);
   return [
     ...calls,
@@ -75,11 +73,10 @@ export function followUpCalls(
   { entity }: InvestigationSubject,
   inventory: Inventory | null,
   looks: readonly InvestigationToolCall[],
-  followsErrors: boolean,
 ): ToolCall[] {
   const own = looks.filter(({ tool }) => tool !== 'objects' && tool !== 'inventory').flatMap(({ facts }) => facts);
   const words = new Set(own.flatMap(({ text }) => text.split(/[^\w-]+/)));
-  const named = followsErrors && inventory !== null ? namesInErrors(own, inventory) : [];
+  const named = inventory === null ? [] : namesInErrors(own, inventory);
   const errorsAbout = (id: string) => named.filter((names) => names.has(nameOf(id))).length;
   const isNamed = (id: string) => words.has(nameOf(id)) || errorsAbout(id) > 0;
   const parentOf = (id: string) => id.slice(0, id.lastIndexOf('/') + 1);

@@ -5,7 +5,7 @@ import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { whyNotUndoable } from '../../model/changes/undo-bounds.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { DraftSubjects } from '../../model/investigation/investigated-draft.ts';
+import type { DraftSubjects } from '../../model/investigation/findings.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
 import { objectPathOf } from '../../model/investigation/object-reader.ts';
 import { inLanguage } from '../../model/messages/language.ts';

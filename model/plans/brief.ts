@@ -1,5 +1,6 @@
 import type { CustomActionDefinition, CustomValues } from '../actions/custom-action.ts';
 import type { EntityRef, IncidentId } from '../entity.ts';
+import type { DraftDiff } from '../investigation/findings.ts';
 import type { Statement } from '../statement.ts';
 import type { VerdictEffect } from '../verdict.ts';
 
@@ -73,8 +74,11 @@ export interface ModelAdvice {
   readonly namesRisk?: true;
 }
 
-/** What the model may write beyond its choices: an entry as one step of several, a command, a reading command, or a setting. */
-export type StepKind = 'menu' | 'command' | 'read' | 'variable' | 'file';
+/**
+ * What the model may write beyond its choices: an entry as one step of several, a command, a reading command, a setting, any
+ * other action of the catalogue, or a patch.
+ */
+export type StepKind = 'menu' | 'command' | 'read' | 'variable' | 'file' | 'action' | 'patch';
 
 /** What a reply to a brief is checked against. */
 export interface BriefQuestion {
@@ -89,4 +93,10 @@ export interface BriefQuestion {
   readonly inspects: boolean;
   /** The kinds of step that the reply may hold; absent if it may only choose. */
   readonly stepKinds?: readonly StepKind[];
+  /** The names that a step of the kind `action` may have. */
+  readonly actions?: readonly string[];
+  /** Set if the model may use the read-only tools before it replies. Without a brief, the agent reads ahead with them. */
+  readonly tools?: 'beside-brief' | 'without-brief';
+  /** Why the steps of the previous reply were refused, if this request asks for a correction. */
+  readonly refused?: { readonly why: Statement; readonly diff?: DraftDiff };
 }

@@ -5,6 +5,8 @@ import { applyRecordToKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { createLiveAgentApi } from '../../daemon/live-api.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
+import type { LanguageModelResponse } from '../../agent/ports.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import type { ExternalAlert, ExternalSilence } from '../../model/alerts/external-alert.ts';
 import type { TrustLevel } from '../../model/observation.ts';
@@ -56,16 +58,18 @@ function poll(
 
 /** Lets a model answer the first request for a draft, and returns what it was sent. */
 async function investigate(harness: ReportHarness) {
-  server.setScript(() => ({ says: { cause: 'The ledger is down.', evidence: [], nextSteps: [], steps: [] } }));
+  server.setScript(() => ({ says: { harmed: true, cause: 'The ledger is down.', choices: [] } }));
   const parsed = parseLlmConfig(server.baseUrl, { investigate: 'always' });
   const asked = harness.sent.find((request) => request.type === 'draft');
-  if (!parsed.ok || !parsed.config.llm || !asked?.request.investigation) throw new Error('nothing is investigated');
+  if (!parsed.ok || !parsed.config.llm || !asked?.request.question) throw new Error('nothing is investigated');
   const investigations = new Investigations(
     { queryContext: () => liveQueryContext(harness.agent, harness.nowMs), describe: async () => [] },
     { consultant: new LlmInvestigator(parsed.config.llm, systemTime) },
   );
-  const brief = asked.request.investigation;
-  harness.step([{ type: 'drafted', requestId: asked.requestId, answer: await investigations.draftPlan(brief) }]);
+  const brief = asked.request.question;
+  const model = investigations.withTools(createChatLanguageModel(parsed.config.llm, systemTime));
+  const answer = await new Promise<LanguageModelResponse>((done) => model.ask(asked.request, done));
+  harness.step([{ type: 'drafted', requestId: asked.requestId, answer }]);
   const view = investigations.investigationOf(brief.incidentId, ownerReadAccess);
   return { brief, view, prompt: JSON.stringify(server.requests) };
 }
@@ -91,7 +95,7 @@ test.each([
   expect(prompt).not.toMatch(/hunter2|smuggled_query|\\\\u001b"/);
   expect(JSON.stringify(harness.records)).not.toContain('hunter2');
   expect(view).toMatchObject({ state: 'done', cause: 'The ledger is down.' });
-  expect(brief).toMatchObject({ moves: [], mayPatch: false });
+  expect(brief).toMatchObject({ menu: [], stepKinds: [], tools: 'without-brief' });
   expect(harness.watch(60).requests.filter((type) => type !== 'keep-model')).toEqual(['draft']);
   expect(open(poll(harness, []).watch(15))).toEqual([]);
 });

@@ -64,7 +64,6 @@ function hostileReply({ int, chance, pick }: RandomChoices, { menu }: BriefQuest
     choices,
     harmful,
     risk,
-    readMore: chance(0.2),
   };
   const text = JSON.stringify(valid);
   const malformed = [

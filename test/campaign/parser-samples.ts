@@ -148,7 +148,6 @@ export const reply = {
   choices: ['M1', 'M2'],
   harmful: [{ entry: 'M3', why: 'It adds load.' }],
   fix: 'Set a timeout.',
-  readMore: false,
 };
 const worker = { kind: 'workload', id: 'worker' } as const;
 export const question: BriefQuestion = {

@@ -7,7 +7,7 @@ import { type ProposalContext, proposalContext } from '../../agent/plan/proposal
 import { isProposalRefusal } from '../../agent/plan/proposals/refusal.ts';
 import { attachAgentToSimulation, type FinishedSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
 import { alwaysSucceedingPager } from '../../chaos/suite/paging-invariant.ts';
-import { loadPrompts } from '../../daemon/agent-files.ts';
+import { loadPrompts } from '../../investigate/prompts.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { Proposal, ProposedStep } from '../../model/plans/proposal.ts';

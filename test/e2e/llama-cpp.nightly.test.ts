@@ -6,7 +6,7 @@ import { briefReplySchema, readBriefReply, replyFields } from '../../agent/plan/
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { type LlmConfig, parseConfig } from '../../config/config.ts';
-import { loadPrompts } from '../../daemon/agent-files.ts';
+import { loadPrompts } from '../../investigate/prompts.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
 import { convertRunbook } from '../../daemon/drafts/runbook/convert.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';

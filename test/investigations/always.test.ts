@@ -1,33 +1,26 @@
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, assert, expect, test } from 'vitest';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { readBriefReply } from '../../agent/plan/model/reply.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
 import { reportOf } from '../../investigate/incidents/report.ts';
-import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigationView, ownerReadAccess } from '../../views/investigation.ts';
 import { publicReadAccess } from '../../views/query/read-access.ts';
 import { approver, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { type ScriptedLlmTurn, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { parseLlmConfig } from '../llm/fixture.ts';
-import { investigatingRun } from './drafting.ts';
+import { investigatingRun, startEntryIn } from './drafting.ts';
 
 const server = await startStreamingOpenAi();
 afterAll(() => server.close());
 
 const cause = 'The licence file has run out.';
-type Turn = (task: { moves: string[]; found: { facts: ToolFact[] }[] }) => ScriptedLlmTurn;
+type Turn = (messages: Parameters<typeof startEntryIn>[0]) => ScriptedLlmTurn;
 const finds =
-  (changes: object = {}): Turn =>
-  ({ moves, found }) => ({
+  (step?: object): Turn =>
+  (messages) => ({
     says: {
-      cause,
-      evidence: found
-        .flatMap(({ facts }) => facts)
-        .filter(({ text }) => text.includes('licence'))
-        .slice(0, 1)
-        .map(({ id }) => id),
-      nextSteps: ['Renew it.'],
-      steps: moves.filter((move) => /^instance\.(re)?start/.test(move)).slice(0, 1),
-      ...changes,
+      ...{ harmed: true, cause, fix: 'Renew it.', choices: ['STEPS'] },
+      steps: [{ purpose: 'Starts it.', ...(step ?? { kind: 'menu', entry: startEntryIn(messages) }) }],
     },
   });
 
@@ -36,9 +29,7 @@ function investigating(
   files: Partial<SimulatedAgentOptions> = untriggeredPlaybooks,
   settings: object = {},
 ) {
-  server.setScript(({ messages }, index) =>
-    (turns[index] ?? turns.at(-1) ?? finds())(JSON.parse(String(messages[1]?.content))),
-  );
+  server.setScript(({ messages }, index) => (turns[index] ?? turns.at(-1) ?? finds())(messages));
   const parsed = parseLlmConfig(server.baseUrl, { plans: true, investigate: 'always', ...settings });
   if (!parsed.ok || !parsed.config.llm) throw new Error(JSON.stringify(parsed));
   return investigatingRun(parsed.config.llm, ['fatal: licence expired'], files);
@@ -46,8 +37,8 @@ function investigating(
 const observing = { ...untriggeredPlaybooks, policy: { ...untriggeredPlaybooks.policy, mode: 'observe' } } as const;
 
 test('in mode observe the model reads with its tools, and a patch is shown as a refused diff', async () => {
-  const patch = { object: 'Deployment/shop/web', set: ['env[name=LICENCE].value=b'] };
-  const { view, until, run, records } = investigating([finds({ patch })], observing);
+  const patch = { kind: 'patch', object: 'Deployment/shop/web', set: ['env[name=LICENCE].value=b'] };
+  const { view, until, run, records } = investigating([finds(patch)], observing);
   await until(() => records().length > 0);
   expect(view()).toMatchObject({
     cause,
@@ -58,10 +49,8 @@ test('in mode observe the model reads with its tools, and a patch is shown as a 
   expect(JSON.stringify([run.rows, view(publicReadAccess('viewer'))])).not.toMatch(/licence/i);
 });
 
-test('no tools are used in mode observe with investigate: true, without llm.plans, or for a fault that the rules repair', async () => {
+test('the model is not asked without llm.plans, or about a fault that the rules repair', async () => {
   await investigating([finds()], untriggeredPlaybooks, { plans: undefined }).until(() => false);
-  expect(server.requests).toEqual([]);
-  await investigating([finds()], observing, { investigate: true }).until(() => false);
   expect(server.requests).toEqual([]);
   await investigating([finds()], {}).until(() => false);
   expect(server.requests).toEqual([]);
@@ -78,14 +67,16 @@ test('a repair is announced when it awaits approval and when it expires, once ea
 });
 
 test('a failure shows on the incident, and is retried only if it may pass', async () => {
+  let isDown = true;
   const down: Turn = () => ({ status: 503 });
-  const { view, until, records } = investigating([down, down, down, finds()]);
+  const { view, until, records } = investigating([(messages) => (isDown ? down(messages) : finds()(messages))], untriggeredPlaybooks, { ask: { perQuestion: { steps: 3 } } });
   await until(() => records().length > 0);
   expect(view()).toMatchObject({
     state: 'failed',
     problem: expect.stringContaining('HTTP_503'),
     retryAtMs: expect.any(Number),
   });
+  isDown = false;
   await until(() => view()?.proposal != null);
   expect(view()).toMatchObject({ state: 'done', cause, problem: null });
   const refused = investigating([() => ({ status: 401 })]);
@@ -94,11 +85,11 @@ test('a failure shows on the incident, and is retried only if it may pass', asyn
   expect(server.requests).toHaveLength(1);
 });
 
-test('a draft that only has to wait is proposed later, without another request', async () => {
-  const { view, until, run } = investigating([finds()]);
+test('steps that only have to wait are proposed later, without another request', async () => {
+  const { view, until, run, records } = investigating([finds()]);
   expect(run.command(approver, { type: 'pause', why: 'deploy', now: false }).ok).toBe(true);
-  await until(() => view()?.refused != null);
-  expect(view()).toMatchObject({ refused: { waits: true }, proposal: null });
+  await until(() => records().length > 0);
+  expect([records(), view()]).toMatchObject([[{ draft: { refusedBy: 'DRAFT_WAITING' } }], { proposal: null }]);
   expect(run.run(60_000).command(approver, { type: 'resume', why: 'done' }).ok).toBe(true);
   await until(() => view()?.proposal != null);
   expect(view()).toMatchObject({ refused: null, proposal: { state: 'waiting-approval' } });
@@ -107,11 +98,11 @@ test('a draft that only has to wait is proposed later, without another request',
 
 test('the diagnosis outlives a refused draft whose correction fails, for those who may read it', async () => {
   const { view, until, records, run, investigations } = investigating([
-    finds({ steps: ['node.drain:node/all'] }),
+    finds({ kind: 'action', action: 'node.drain', target: 'node/all' }),
     () => ({ status: 401 }),
   ]);
   await until(() => records().length > 1);
-  expect(view()).toMatchObject({ cause, refused: { target: 'node.drain:node/all' } });
+  expect(view()).toMatchObject({ cause, refused: { target: 'node.drain node/all' } });
   const states = openIncidents(run.knowledge)
     .slice(0, 1)
     .flatMap((incident) => {
@@ -138,33 +129,19 @@ test('with llm.draft: manual, the model explains by itself, and drafts only on r
 });
 
 const fact = { id: 'log:instance/web#7', text: 'fatal: licence expired' };
-const evidence = ['log:instance/web: fatal: licence expired'];
 
 test.each([
+  [{ lines: [1, '#7', fact.id, 9] }, { evidence: ['It is down.', 'log:instance/web: fatal: licence expired'] }],
+  [{ lines: 'none', steps: 3 }, { cause, evidence: [], change: null }],
+  [{ steps: [{ kind: 'patch', object: 'Service/a/b', set: { 'spec.ports[0].port': 80 } }] }, { change: { diff: [{ after: '80' }] } }],
+  [{ steps: [{ kind: 'command', in: 'web', run: 'reboot' }] }, { change: null }],
   [
-    { root_cause: cause, evidence: [{ id: fact.id }], next_steps: 'Renew it.' },
-    { cause, evidence, nextSteps: ['Renew it.'] },
-  ],
-  [
-    { cause: { summary: cause }, evidence: ['#7', 'log:invented#9'], patch: 3 },
-    { cause, evidence, change: null },
-  ],
-  [
-    { cause, evidence: ['log:invented#7'] },
-    { cause, evidence: [] },
-  ],
-  [
-    { cause, patch: { object: 'Service/a/b', set: { 'spec.ports[0].port': 80 } } },
-    { change: { diff: [{ after: '80' }] } },
-  ],
-  [`{"evidence": ["${fact.id}"], "cause": "${cause}", "nextSt`, { cause, evidence }],
-  [cause, { cause }],
-  [
-    { cause: 'It calls http://backend:80; see https://bad.example/x', nextSteps: ['Run `kubectl delete ns shop` now'] },
+    { cause: 'It calls http://backend:80; see https://bad.example/x', fix: 'Run `kubectl delete ns shop` now' },
     { cause: 'It calls http[:]//backend:80; see [link]', nextSteps: ['Run `[command]` now'] },
   ],
-])('the imperfect reply %j keeps its diagnosis', (reply, expected) => {
-  expect(reportOf(typeof reply === 'string' ? reply : JSON.stringify(reply), [fact], () => false, null)).toMatchObject(
-    expected,
-  );
+])('the findings of a reply with %j are %j', (fields, expected) => {
+  const question = { incidentId: 'INC-0001', menu: [], subjects: [], isPredicted: false, inspects: false, stepKinds: [] } as const;
+  const reply = readBriefReply(JSON.stringify({ harmed: true, cause, choices: [], ...fields }), question);
+  assert(!('error' in reply));
+  expect(reportOf(reply, question, { briefText: '[1] It is down.', facts: [fact], inspects: false })).toMatchObject(expected);
 });

@@ -1,8 +1,9 @@
-import type { DraftChecker, LanguageModel } from '../../agent/ports.ts';
+import type { LanguageModel, LanguageModelResponse } from '../../agent/ports.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
 import type { LlmConfig } from '../../config/config.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
+import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
 import type { CommandResult } from '../../model/command.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
@@ -10,13 +11,18 @@ import { liveQueryContext } from '../../views/query/query-context.ts';
 import { approver, draftOptions, ProposalRun, untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { builtInScenario } from './simulated.ts';
 
-/** The reply to a brief with which a model goes on to its tools. */
-export const readMoreReply = { harmed: true, cause: 'The brief does not say.', choices: [], readMore: true };
+type Messages = readonly { readonly content?: unknown }[];
 
-/**
- * The real agent and tool loop on a simulated crash that no playbook handles. Its time stands while the model works. With
- * `llm.plans`, the model answers each brief by asking to read more.
- */
+/** The entry of the brief's menu that starts the crashed worker. */
+export const startEntryIn = (messages: Messages) => /^(M\d+) (re)?start\b.*worker/m.exec(String(messages[1]?.content))?.[1];
+
+/** The number of the first line or fact that holds this text. */
+export function numberOf(text: string, messages: Messages): number {
+  const all = messages.map(({ content }) => String(content)).join('\n');
+  return Number(new RegExp(`(?:^\\[|#)(\\d+)(?:\\] |",")[^\\n#]*${text}`, 'm').exec(all)?.[1]);
+}
+
+/** The real agent and tool loop on a simulated crash that no playbook handles. Its time stands while the model works. */
 export function investigatingRun(
   llm: LlmConfig,
   logLines: readonly string[] = [],
@@ -24,16 +30,9 @@ export function investigatingRun(
 ) {
   const pending: Promise<void>[] = [];
   const model: LanguageModel = {
-    ask({ investigation, question }, done, check) {
-      const reply = JSON.stringify(readMoreReply);
-      if (question)
-        done({ ok: true, reply, model: llm.model, promptTokens: 0, completionTokens: 0, transcriptId: 'Q-0' });
-      const checkNow: DraftChecker = (draft, answer) => {
-        const results: unknown[] = [];
-        check?.(draft, (result) => results.push(answer(result)));
-        run.until(() => results.length > 0, 60_000);
-      };
-      if (investigation) pending.push(investigations.draftPlan(investigation, checkNow).then(done));
+    ask(request, done) {
+      const asking = investigations.withTools(createChatLanguageModel(llm, systemTime));
+      pending.push(new Promise<LanguageModelResponse>((resolve) => asking.ask(request, resolve)).then(done));
     },
   };
   const run = new ProposalRun(builtInScenario('worker-crash'), 1, {
@@ -58,6 +57,6 @@ export function investigatingRun(
     return results[0];
   }
   const view = (reader = ownerReadAccess) => investigations.investigationOf(incidentId, reader);
-  const records = () => run.knowledge.drafts.get(incidentId)?.filter(({ draft }) => !draft?.advice) ?? [];
+  const records = () => run.knowledge.drafts.get(incidentId) ?? [];
   return { run, view, investigations, until, draft, records };
 }

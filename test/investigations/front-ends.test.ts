@@ -14,7 +14,7 @@ import { untriggeredPlaybooks } from '../campaign/proposal-run.ts';
 import { createCliTestBench } from '../cli/fixture.ts';
 import { serveModel } from '../fixtures/models/model-server.ts';
 import { scriptOfTurns, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
-import { readMoreReply } from './drafting.ts';
+import { startEntryIn } from './drafting.ts';
 import { simAgentFiles } from './simulated.ts';
 
 const bench = createCliTestBench();
@@ -48,11 +48,9 @@ ${more}`;
 }
 
 test('the findings reach the operator and the pager, and no anonymous reader', async () => {
-  server.setScript(({ messages, stream }) => {
-    if (!stream) return { says: readMoreReply };
-    const steps = JSON.parse(String(messages[1]?.content)).moves.slice(0, 1);
-    return { says: { cause, evidence: ['#1'], nextSteps: ['Renew it'], steps } };
-  });
+  server.setScript(({ messages }) => ({
+    says: { harmed: true, cause, lines: [1], fix: 'Renew it', choices: [startEntryIn(messages)] },
+  }));
   const pager = await serveModel(() => ({ body: {} }));
   const config = configure(`notify: { webhook: { url: "${pager.origin}" } }`);
   const wall = new SimulationKernel(Date.UTC(2020, 5, 3, 12));
@@ -101,7 +99,7 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
 });
 
 test('a scan explains the hard findings of one workload once, without a daemon', async () => {
-  server.setScript(scriptOfTurns({ says: { cause, evidence: ['finding#1'] } }));
+  server.setScript(scriptOfTurns({ says: { harmed: true, cause, lines: [1], choices: [] } }));
   const finding: Condition = {
     type: 'errors-logged',
     key: 'a',

@@ -10,7 +10,7 @@ import {
 } from '../fixtures/models/model-server.ts';
 import { createLlmClients, parseLlmConfig } from './fixture.ts';
 
-const answer = JSON.stringify({ ok: true, claims: [], cause: null, reason: 'ledger moved to port 7455' });
+const answer = JSON.stringify({ ok: true, claims: [], harmed: true, choices: [], cause: 'ledger moved to port 7455' });
 
 interface Behaviour {
   /** Reasoning tokens in each turn, the last repeated; generated at 60 a second. */

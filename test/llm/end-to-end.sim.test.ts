@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
-import { loadPrompts } from '../../daemon/agent-files.ts';
+import { loadPrompts } from '../../investigate/prompts.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { startAgent, unsureSetup } from '../agent/fixture.ts';

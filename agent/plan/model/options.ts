@@ -8,7 +8,10 @@ export interface LlmSystemPrompts {
   readonly objection: string;
   /** Added if an entry has parameters. */
   readonly parameters: string;
-  /** Added under `llm.writesRepairs`. */
+  /** Added if the reply may hold steps, and then one for each further kind of step. */
+  readonly steps: string;
+  readonly action: string;
+  readonly patch: string;
   readonly writing: string;
 }
 
@@ -21,7 +24,7 @@ export interface LlmOptions {
   readonly prompts: LlmSystemPrompts;
   readonly language: LlmLanguage;
   readonly timeoutMs: number;
-  /** When the model may draft a repair with its tools; default: `manual`. */
+  /** When the model may propose steps of its own; default: `manual`. */
   readonly draft?: 'auto' | 'manual' | 'off';
   /** Whether the model may read with tools, within the budgets of `ask`. */
   readonly investigate?: boolean | 'always';
@@ -35,7 +38,7 @@ export interface LlmOptions {
 }
 
 /** A system prompt with the configured language filled in. */
-export function systemPromptOf({ prompts, language }: LlmOptions, name: keyof LlmSystemPrompts): string {
+export function systemPromptOf({ prompts, language }: Pick<LlmOptions, 'prompts' | 'language'>, name: keyof LlmSystemPrompts): string {
   return prompts[name].replaceAll('{{language}}', llmLanguageNames[language]);
 }
 

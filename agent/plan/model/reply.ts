@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { customValueOf } from '../../../model/actions/custom-action.ts';
-import type { EntityRef } from '../../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { DraftBlame, DraftSubjects } from '../../../model/investigation/findings.ts';
 import { extractJsonFromLlmReply, strictObject } from '../../../model/investigation/reply-json.ts';
 import type { BriefQuestion, MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 import { type ReplyStep, readSteps, stepsSchema } from './step-grammar.ts';
@@ -21,7 +22,7 @@ const sentenceCharsMax = 400;
 const replyCharsMax = 32_000;
 
 /** `risk` is asked for only where a choice could run unattended, and `values` where an entry has parameters. */
-export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'harmful', 'fix', 'readMore'];
+export const replyFields = ['harmed', 'lines', 'cause', 'culprit', 'choices', 'harmful', 'fix'];
 
 /**
  * The JSON Schema of a reply. It uses only what both OpenAI's strict mode and llama.cpp support.
@@ -33,7 +34,7 @@ export function briefReplySchema(
 ): Readonly<Record<string, unknown>> {
   const sentence = { type: 'string', maxLength: sentenceCharsMax };
   const text = { type: 'string' };
-  const oneOf = (ids: readonly string[]) => ({ type: 'string', enum: ids });
+  const oneOf = (ids: readonly string[]) => (ids.length > 0 ? { ...text, enum: ids } : text);
   const ids = menu.map(({ id }) => id);
   const idsWithParams = menu.flatMap(({ id, params }) => (params ? id : []));
   // No item of a list ends in free text, after which a model may end the list early.
@@ -42,6 +43,7 @@ export function briefReplySchema(
     lines: { type: 'array', items: { type: 'integer' }, maxItems: listMax },
     cause: sentence,
     culprit: { anyOf: [sentence, { type: 'null' }] },
+    change: { anyOf: [text, { type: 'null' }] },
     steps: stepsSchema(stepKinds),
     mayLose: sentence,
     choices: { type: 'array', items: oneOf(only.includes('steps') ? [...ids, stepsId] : ids), maxItems: choicesMax },
@@ -49,7 +51,6 @@ export function briefReplySchema(
     risk: sentence,
     values: { type: 'array', items: strictObject({ name: text, value: text, entry: oneOf(idsWithParams) }), maxItems: valuesMax },
     fix: sentence,
-    readMore: { type: 'boolean' },
   };
   return strictObject(Object.fromEntries(Object.entries(fields).filter(([name]) => only.includes(name))));
 }
@@ -60,7 +61,8 @@ const replyShape = z.object({
   cause: z.string(),
   choices: z.array(z.string()),
   culprit: z.string().nullable().catch(null),
-  lines: z.array(z.coerce.number()).catch([]),
+  change: z.string().nullable().catch(null),
+  lines: z.array(z.coerce.string().transform((cited) => Number(/\d+(?=\]?$)/.exec(cited)?.[0]))).catch([]),
   harmful: z
     .array(
       z.union([
@@ -74,7 +76,6 @@ const replyShape = z.object({
   steps: z.unknown().optional(),
   mayLose: z.union([z.string(), z.array(z.string()).transform((texts) => texts.join('; '))]).catch(''),
   fix: z.string().catch(''),
-  readMore: z.boolean().catch(false),
 });
 
 /** A valid reply. Its texts are the model's own, and are neither redacted nor escaped yet. */
@@ -86,8 +87,8 @@ export interface BriefReply {
   readonly steps: readonly ReplyStep[];
   readonly mayLose: string;
   readonly values: z.output<typeof replyShape>['values'];
-  /** Absent if the model blames nothing that the agent watches, such as an outside service. */
-  readonly culprit: EntityRef | undefined;
+  /** It has no culprit if the model blames nothing that the agent watches, such as an outside service. */
+  readonly blame: DraftBlame;
   readonly cause: string;
   /** The numbers of the lines that it cites. */
   readonly lines: readonly number[];
@@ -95,32 +96,33 @@ export interface BriefReply {
   /** Why a person should decide on the repair; empty if no one need. */
   readonly risk: string;
   readonly fix: string;
-  /** Whether it asks to read more than the brief holds. */
-  readonly readMore: boolean;
 }
 
 /** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
 export function readBriefReply(
   text: string,
   question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted' | 'stepKinds'>,
+  read?: DraftSubjects,
 ): BriefReply | { readonly error: string } {
   const value = text.length > replyCharsMax ? undefined : extractJsonFromLlmReply(text);
   if (value === undefined) return { error: 'REPLY_NOT_JSON' };
   const parsed = replyShape.safeParse(value);
   if (!parsed.success) return { error: 'REPLY_SHAPE' };
-  const { harmed, cause, fix, readMore, lines, mayLose, values } = parsed.data;
+  const { harmed, cause, fix, lines, mayLose, values } = parsed.data;
   const entriesOf = (ids: readonly string[]): MenuChoice[] =>
     ids
       .flatMap((id) => question.menu.find((entry) => entry.id === id) ?? [])
       .map(({ action, target, value }) => ({ action, target, value }));
   const listedIds = [...new Set(parsed.data.choices)].slice(0, choicesMax);
+  // Without a menu, the model only explains.
+  const hasMenu = question.menu.length > 0;
   const chosenIds = listedIds.filter((id) => id !== stepsId || !question.stepKinds);
   const risk = parsed.data.risk ?? '';
   const isOnMenu = entriesOf(chosenIds).length === chosenIds.length;
   // To refuse a reply that names a risk would let the rules act in spite of that risk, so it only loses its choices.
-  if (!isOnMenu && risk === '') return { error: 'STEP_NOT_OFFERED' };
+  if (!isOnMenu && hasMenu && risk === '') return { error: 'STEP_NOT_OFFERED' };
   const harmful = parsed.data.harmful
-    .filter(({ entry }) => entriesOf([entry])[0]?.target)
+    .filter(({ entry }) => !hasMenu || entriesOf([entry])[0]?.target)
     .slice(0, listMax)
     .map(({ entry, why }) => ({ id: entry, why }));
   const harmfulIds = harmful.map(({ id }) => id);
@@ -130,11 +132,13 @@ export function readBriefReply(
       .filter((id) => !harmfulIds.includes(id))
       .flatMap((id) => question.menu.filter((entry) => entry.id === id))
       .flatMap((entry) => withValues(entry, values) ?? []);
-  const steps = mayChoose && question.stepKinds ? readSteps(parsed.data.steps) : [];
+  const steps = (mayChoose || !hasMenu) && question.stepKinds ? readSteps(parsed.data.steps) : [];
   const stepsAt = steps.length === 0 ? listedIds.length : placeOfSteps(listedIds, steps);
   const chosen = choicesOf(listedIds.slice(0, stepsAt));
   const passive = { action: harmed || steps.length > 0 ? 'hand-over' : 'wait', target: null, value: null } as const;
   const choices = chosen.length === 0 || (steps.length > 0 && chosen.every(({ target }) => target)) ? [...chosen, passive] : chosen;
+  const culprit = entityNamed(parsed.data.culprit ?? '', [...question.subjects, ...(read?.entities ?? [])]);
+  const changeId = read?.changeIds.find((id) => id === parsed.data.change);
   return {
     advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds), ...(risk !== '' && { namesRisk: true }) },
     fallback: choicesOf(listedIds.slice(stepsAt)),
@@ -142,12 +146,11 @@ export function readBriefReply(
     mayLose,
     values,
     risk,
-    culprit: entityNamed(parsed.data.culprit ?? '', question.subjects),
+    blame: { ...(culprit && { culprit }), ...(changeId && { changeId }) },
     cause,
     lines: lines.slice(0, listMax),
     harmful,
     fix,
-    readMore,
   };
 }
 
@@ -173,9 +176,10 @@ export function withValues(
   return { action, target, value, values };
 }
 
-/** Finds an entity by its id, or by the end of its id if only one has that, such as `api` for `shop/api`. */
+/** Finds an entity by its key or id, or by the end of its id if only one has that, such as `api` for `shop/api`. */
 export function entityNamed(given: string, subjects: readonly EntityRef[]): EntityRef | undefined {
   const name = given.trim().replace(/^(workload|instance)\//, '');
+  const exact = subjects.find((entity) => entityKey(entity) === given.trim()) ?? subjects.find(({ id }) => id === name);
   const shortened = subjects.filter(({ id }) => id.endsWith(`/${name}`) || id.endsWith(`-${name}`));
-  return subjects.find(({ id }) => id === name) ?? (shortened.length === 1 ? shortened[0] : undefined);
+  return exact ?? (new Set(shortened.map(entityKey)).size === 1 ? shortened[0] : undefined);
 }

@@ -1,7 +1,8 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import type { DraftSubjects } from '../../../model/investigation/findings.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
-import type { ProposedStep } from '../../../model/plans/proposal.ts';
+import type { Proposal, ProposedStep } from '../../../model/plans/proposal.ts';
 import {
   readingCommandsMax,
   type SettingEdit,
@@ -12,9 +13,12 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import type { ProposalContext } from '../proposals/context.ts';
+import type { DraftRefusal } from '../proposals/draft-form.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
 import { type BriefReply, entityNamed, withValues } from './reply.ts';
 import type { ReplyStep } from './step-grammar.ts';
+import type { OfferedSteps } from './step-kinds.ts';
+import { actionOfStep, patchOfStep } from './tool-steps.ts';
 import { displayable } from './words.ts';
 
 /** A step whose names are all among those that the model was given. A written one still needs its preview. */
@@ -35,6 +39,9 @@ export interface ModelRepair {
 interface StepScope {
   readonly reply: BriefReply;
   readonly question: BriefQuestion;
+  /** What the model has read with its tools. */
+  readonly subjects: DraftSubjects | undefined;
+  readonly offered: OfferedSteps;
   readonly context: ProposalContext;
 }
 
@@ -43,9 +50,21 @@ const invalid = (why: Statement): ProposalRefusal => proposalRefusal('WRITTEN_IN
 export const refusalOfStep = (index: number, { code, message }: ProposalRefusal): ProposalRefusal =>
   proposalRefusal(code, templated(phrase('step {0} was refused: {1}'), index + 1, message));
 
-/** Checks the steps of a reply against what the model was offered. A refusal repeats none of the model's words. */
-export function resolveSteps(scope: StepScope): ModelRepair | ProposalRefusal {
+export const repairOfChoice = (choice: MenuChoice): ModelRepair => ({
+  steps: [{ kind: 'menu', purpose: '', choice }],
+  isReading: false,
+  mayLose: '',
+  cause: '',
+});
+
+/** Checks the steps of a reply against what the model was offered. A patch or an undo is a proposal by itself. */
+export function resolveSteps(scope: StepScope): ModelRepair | Proposal | DraftRefusal {
   const { steps: given, mayLose, cause } = scope.reply;
+  const { whyNoPatch, stepKinds = [] } = scope.offered;
+  const isPatch = given.some(({ kind }) => kind === 'patch');
+  // The findings show the patch as a diff, and no correction would get further.
+  if (whyNoPatch !== null && (isPatch || !stepKinds.includes('menu')))
+    return { ...proposalRefusal('DRAFT_DENIED', whyNoPatch), ...(!stepKinds.includes('command') && { isFinal: true }) };
   const isReading = given.some(({ kind }) => kind === 'read');
   const stepsMax = isReading ? readingCommandsMax : writtenStepsMax;
   if (given.length > stepsMax) return invalid(templated(phrase('there may be at most {0} steps'), stepsMax));
@@ -55,18 +74,28 @@ export function resolveSteps(scope: StepScope): ModelRepair | ProposalRefusal {
   for (const [index, step] of given.entries()) {
     const resolved = resolveStep(step, steps, scope);
     if (isProposalRefusal(resolved)) return refusalOfStep(index, resolved);
-    steps.push(resolved);
+    if ('kind' in resolved) steps.push(resolved);
+    else if (given.length === 1) return { ...resolved, steps: [], clears: null, reason: null };
+    else return proposalRefusal('STEP_NOT_OFFERED', templated(phrase('a patch or an undo must be the only step')));
   }
   return { steps, isReading, mayLose: displayable(mayLose), cause: displayable(cause) };
 }
 
-function resolveStep(step: ReplyStep, earlier: readonly ResolvedStep[], { reply, question, context }: StepScope): ResolvedStep | ProposalRefusal {
+function resolveStep(step: ReplyStep, earlier: readonly ResolvedStep[], { reply, question, subjects, context }: StepScope): ResolvedStep | Pick<Proposal, 'patch' | 'undo'> | ProposalRefusal {
   if (step.kind === 'unreadable')
     return invalid(templated(phrase('these fields are missing or have the wrong type: {0}'), step.fields));
   const kinds = question.stepKinds ?? [];
   if (!kinds.includes(step.kind))
     return proposalRefusal('STEP_NOT_OFFERED', templated(phrase('its kind must be one of {0}'), kinds.join(', ')));
   const purpose = displayable(step.purpose);
+  if (step.kind === 'patch') {
+    const patch = patchOfStep(step, subjects?.entities ?? []);
+    return isProposalRefusal(patch) ? patch : { patch };
+  }
+  if (step.kind === 'action') {
+    const found = actionOfStep(step, question, subjects);
+    return 'action' in found ? { kind: 'action', purpose, step: found } : found;
+  }
   if (purpose === '') return invalid(templated(phrase('it needs one sentence that says what it is for')));
   if (step.kind === 'menu') {
     const entry = question.menu.find(({ id, target }) => id === step.entry && target !== null);

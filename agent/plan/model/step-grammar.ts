@@ -17,6 +17,8 @@ const fieldsOf: Readonly<Record<StepKind, object>> = {
   read: command,
   variable: { ...place, name: text, value: textOrNull },
   file: { ...place, path: text, old: text, new: text, restart: { type: 'boolean' } },
+  action: { action: text, target: text, value: textOrNull },
+  patch: { object: text, set: { type: 'array', items: text } },
 };
 
 /** The JSON Schema of the steps. `kind` comes last, since a model may end a list early whose items end in free text. */
@@ -35,6 +37,14 @@ const value = z.union([z.string(), z.number().transform(String), z.boolean().tra
 const purpose = z.string().catch('');
 const placed = { purpose, in: z.string(), container: optionalName };
 
+/** While it has tools, a model writes without an enforced schema, and often gives a patch's fields as a map. */
+const assignments = z.union([
+  z.array(z.string()),
+  z
+    .record(z.string(), z.json())
+    .transform((fields) => Object.entries(fields).map(([field, to]) => `${field}=${typeof to === 'string' ? to : JSON.stringify(to)}`)),
+]);
+
 const stepShape = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('menu'), purpose, entry: z.string() }),
   z.object({ kind: z.enum(['command', 'read']), ...placed, user: optionalName, run: z.string() }),
@@ -47,6 +57,8 @@ const stepShape = z.discriminatedUnion('kind', [
     new: z.string(),
     restart: z.boolean(),
   }),
+  z.object({ kind: z.literal('action'), purpose, action: z.string(), target: z.string(), value: value.nullable().default(null) }),
+  z.object({ kind: z.literal('patch'), purpose, object: z.string(), set: assignments }),
 ]);
 
 /** A step in the model's own words, or the fields that keep it from being one. */

@@ -17,9 +17,7 @@ import { hasOffer, incidentPlanningOf } from '../planner-state.ts';
 import { whyClosedToProposals } from '../proposals/admit.ts';
 import { investigationContext, type ProposalContext } from '../proposals/context.ts';
 import { type DraftRequester, startDraft } from '../proposals/draft.ts';
-import type { DraftForm } from '../proposals/draft-form.ts';
 import { draftInTheWayOf } from '../proposals/draft-schedule.ts';
-import { investigatedDraftForm } from '../proposals/investigated-draft.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
 import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
@@ -93,7 +91,7 @@ export function askModelNow(
     const why = statement('draft-in-progress', { incident: busyWith });
     return proposalRefusal('DRAFT_IN_PROGRESS', why, statement('try-again-shortly'));
   }
-  const form = formOf(agent, context, true);
+  const form = briefForm(agent, context, true);
   if (form === null)
     return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), hint);
   if (options.plans) {
@@ -105,18 +103,6 @@ export function askModelNow(
   }
   startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
   return null;
-}
-
-/**
- * The model begins with the brief. It begins with its tools only where there is none: for an alert about which no engine
- * reports anything, or for `plan draft` without `llm.plans`.
- */
-function formOf(agent: AgentStateForPlanner, context: ProposalContext, isRequested: boolean): DraftForm | null {
-  const { advice: options } = agent.options;
-  if (options === null || context.signals.length === 0) return null;
-  const mayDraft = isRequested || options.draft === 'auto';
-  if (options.plans && !context.explainsOnly) return briefForm(agent, context.incident, context.nowMs, mayDraft);
-  return options.investigate ? investigatedDraftForm(agent, context, options, mayDraft) : null;
 }
 
 /** Faults are grouped by application, and any other incident stands alone. Null if the model is not needed for it. */
@@ -163,12 +149,12 @@ function advanceTurn(
   nowMs: number,
 ): void {
   const { turns } = incidentPlanningOf(agent.planner, incident.id);
-  const pending = isAnswering(agent, incident) ? agent.proposals.drafting.get(incident.id) : undefined;
+  const isBusy = isAnswering(agent, incident);
   turns.ledBy = null;
   turns.sentAtMs = turns.sentAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
-  const hasReplied = turns.current?.isSent && pending?.request.question === undefined;
+  const hasReplied = turns.current?.isSent && !isBusy;
   if (turns.current !== null && (hasReplied || nowMs >= turns.current.endsAtMs)) turns.current = null;
-  if (turns.current?.isSent || pending !== undefined) return;
+  if (turns.current?.isSent || isBusy) return;
   const news = newsAmong(agent, incident, facts, nowMs);
   if (news === null) {
     turns.current = null;
@@ -181,7 +167,7 @@ function advanceTurn(
   turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
   if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
   const context = investigationContext(agent, incident.id, nowMs);
-  const form = isProposalRefusal(context) ? null : formOf(agent, context, false);
+  const form = isProposalRefusal(context) ? null : briefForm(agent, context, false);
   if (form === null) return;
   turns.current.isSent = true;
   turns.sentAtMs = [...turns.sentAtMs, nowMs];

@@ -1,5 +1,4 @@
-import type { EntityRef } from '../../../model/entity.ts';
-import type { DraftDiff } from '../../../model/investigation/investigated-draft.ts';
+import type { DraftBlame, DraftDiff } from '../../../model/investigation/findings.ts';
 import type { MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
@@ -10,30 +9,27 @@ import type { ProposalRefusal } from './refusal.ts';
 export interface DraftRefusal extends ProposalRefusal {
   /** No correction could pass, so the model is not asked for one. */
   readonly isFinal?: true;
-  /** The reply itself is at fault, rather than the plan in it. */
-  readonly isOfReply?: true;
   readonly diff?: DraftDiff;
 }
 
 /** A valid reply to a brief. The planner reads its choices from the journal, and its steps become a proposal. */
 export interface AdviceReading {
-  readonly advice: ModelAdvice;
-  readonly culprit: EntityRef | undefined;
+  /** Null if the planner does not follow the model, or there is no menu. */
+  readonly advice: ModelAdvice | null;
+  readonly blame: DraftBlame;
   readonly fallback: readonly MenuChoice[];
   /** Null if it has no steps. */
-  readonly repair: ModelRepair | DraftRefusal | null;
-  /** The request with tools that follows, if the model has asked to read more. */
-  readonly next: DraftForm | null;
+  readonly repair: ModelRepair | Proposal | DraftRefusal | null;
 }
 
-/** How the model is asked, and how its reply is read. `draft.ts` does the rest for every form. */
+/** How the model is asked, and how its reply is read. `draft.ts` does the rest. */
 export interface DraftForm {
   readonly request: LanguageModelRequest;
-  /** Gives the model's choice from the menu, or a proposal that first needs a dry run. */
+  /** A reply that is refused as a whole is not sent back. */
   read(
     answer: LanguageModelResponse & { readonly ok: true },
     context: ProposalContext,
-  ): AdviceReading | Proposal | DraftRefusal;
+  ): AdviceReading | ProposalRefusal;
   /** The form of the request that asks for a correction. */
   corrected(refusal: DraftRefusal, reply: string): DraftForm;
 }

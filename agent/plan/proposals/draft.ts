@@ -1,7 +1,7 @@
 import type { CommandResult } from '../../../model/command.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { objectPathOf } from '../../../model/investigation/object-reader.ts';
-import { llmReplyLengthMax, stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
+import { stripLlmReasoning } from '../../../model/investigation/reply-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Operator } from '../../../model/plans/approval.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
@@ -9,7 +9,6 @@ import type { LlmRanking } from '../../../model/record.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { CoreInput } from '../../core.ts';
-import { redactText } from '../../knowledge/redact.ts';
 import type { LanguageModelResponse } from '../../ports.ts';
 import type { StepLog } from '../../step-log.ts';
 import { actionsChosenIn, describeChoices } from '../model/advice.ts';
@@ -19,9 +18,8 @@ import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './adm
 import { compileProposal } from './compile.ts';
 import { composeRepair } from './compose-repair.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
-import type { AdviceReading, DraftForm, DraftRefusal } from './draft-form.ts';
+import type { DraftForm, DraftRefusal } from './draft-form.ts';
 import { nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
-import { blameIn } from './named-moves.ts';
 import { nextChoiceOf } from './next-choice.ts';
 import { replaceModelsProposals } from './one-offer.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
@@ -78,12 +76,12 @@ export function startDraft(
   ask({ agent, log, nowMs }, { incidentId, caller, person, form, number, attempt: 1 });
 }
 
-function ask(step: Step, asked: Omit<PendingLlmDraft, 'request' | 'requestId' | 'dueAtMs' | 'checking'>): void {
+function ask(step: Step, asked: Omit<PendingLlmDraft, 'requestId' | 'dueAtMs' | 'checking'>): void {
   const { agent, log, nowMs } = step;
   const { incidentId, number, attempt } = asked;
   const { request } = asked.form;
   const requestId = `${incidentId}/${number}/${attempt}/${nowMs}`;
-  const draft = { ...asked, request, requestId, dueAtMs: nowMs + request.timeoutMs + overdueMs, checking: null };
+  const draft = { ...asked, requestId, dueAtMs: nowMs + request.timeoutMs + overdueMs, checking: null };
   agent.proposals.keptReplies.delete(incidentId);
   agent.proposals.drafting.delete(incidentId);
   agent.proposals.drafting.set(incidentId, draft);
@@ -99,16 +97,12 @@ export function applyDraftReplies(
 ): void {
   const step = { agent, log, nowMs };
   const replies = inputs.filter((input) => input.type === 'drafted');
-  for (const { requestId, answer, checker: caller } of replies) {
-    const refused = caller && startCheck(step, requestId, answer, caller);
-    if (refused) queueProposalAnswer(agent, caller, refused, false);
-  }
   for (const draft of [...agent.proposals.drafting.values()]) {
-    const input = replies.find((reply) => reply.requestId === draft.requestId && reply.checker === undefined);
+    const input = replies.find((reply) => reply.requestId === draft.requestId);
     if (input === undefined && nowMs < draft.dueAtMs) continue;
     const answer = input?.answer ?? { ok: false, code: 'TIMEOUT', message: '', model: 'none' };
     if (draft.checking !== null) startDryRun(step, draft, draft.checking);
-    // Without the model's reasoning, the answer fits in the size-limited transcript.
+    // A correction repeats the reply, and needs none of the reasoning.
     else if (answer.ok) applyReply(step, draft, { ...answer, reply: stripLlmReasoning(answer.reply) });
     else applyFailure(step, draft, answer);
   }
@@ -129,8 +123,8 @@ function offerNextChoices(step: Step): void {
 
 /** Journals the entries that the model has listed after its steps, and returns whether there are any. */
 function offerFallback(step: Step, draft: PendingLlmDraft, { answer, reading }: ReceivedReply): boolean {
-  const advice = reading && { ...reading.advice, choices: reading.fallback };
-  if (!advice || actionsChosenIn(advice).length === 0) return false;
+  const advice = reading?.advice && { ...reading.advice, choices: reading.fallback };
+  if (!reading || !advice || actionsChosenIn(advice).length === 0) return false;
   const reply = { answer: withoutTokens(answer), reading: { ...reading, advice } };
   note(step, draft, reply, { result: 'used', why: describeChoices(advice.choices) });
   return true;
@@ -145,26 +139,6 @@ function keep({ agent, nowMs }: Step, draft: PendingLlmDraft, reply: ReceivedRep
 
 /** For a further record of a reply whose tokens are in the journal. */
 const withoutTokens = (answer: LanguageModelResponse) => ({ ...answer, promptTokens: 0, completionTokens: 0 });
-
-/** A check takes the path of a final reply up to its dry run, so that the two cannot disagree. */
-function startCheck(
-  step: Step,
-  requestId: string,
-  answer: LanguageModelResponse,
-  caller: ProposalCaller,
-): ProposalRefusal | null {
-  const draft = step.agent.proposals.drafting.values().find((pending) => pending.requestId === requestId);
-  const ended = proposalRefusal('DRAFT_FAILED', templated(phrase('the investigation has ended')));
-  if (draft === undefined || !answer.ok) return ended;
-  const read = readReply(step, draft, answer);
-  if (isProposalRefusal(read)) return read;
-  return 'advice' in read ? ended : submit(step, draft, { repair: read, answer }, caller);
-}
-
-function readReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }) {
-  const context = contextOf(step, draft);
-  return isProposalRefusal(context) ? context : draft.form.read(answer, context);
-}
 
 /** Takes the results of the drafts' dry runs. Call it after the queue of proposals is processed. */
 export function applyDraftDryRuns(agent: AgentStateForProposals, log: StepLog, nowMs: number): void {
@@ -197,10 +171,10 @@ function finish(step: Step, draft: PendingLlmDraft, checking: Checking, result: 
 }
 
 function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: false }): void {
-  const { investigation } = draft.request;
+  const refused = draft.form.request.question?.refused;
   const isOverBudget = answer.code.startsWith('BUDGET_');
   const failure = statement('adviser-failed', { status: answer.code, detail: answer.message });
-  const why = investigation?.refused ? statement('each', { all: [failure, investigation.refused.why] }) : failure;
+  const why = refused ? statement('each', { all: [failure, refused.why] }) : failure;
   const retry = retryOfFailedDraft(step.agent, draft, answer.code, step.nowMs);
   note(step, draft, { answer }, { result: isOverBudget ? 'over-budget' : 'failed', why, ...retry });
   const hint = isOverBudget
@@ -210,29 +184,26 @@ function applyFailure(step: Step, draft: PendingLlmDraft, answer: LanguageModelR
 }
 
 function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse & { ok: true }): void {
-  const read = readReply(step, draft, answer);
-  if (isProposalRefusal(read)) refuse(step, draft, { answer }, read);
-  else if ('advice' in read) applyAdvice(step, draft, answer, read);
-  else startDryRun(step, draft, { repair: read, answer });
+  const context = contextOf(step, draft);
+  const read = isProposalRefusal(context) ? context : draft.form.read(answer, context);
+  if (isProposalRefusal(read)) refuse(step, draft, { answer }, { ...read, isFinal: true });
+  else if (read.repair !== null && actionsChosenIn(read.advice).length === 0) takeSteps(step, draft, { answer, reading: read });
+  else applyAdvice(step, draft, { answer, reading: read });
 }
 
 /** The planner reads a choice from the journal. The reply's own steps wait for their turn after it. */
-function applyAdvice(step: Step, draft: PendingLlmDraft, answer: LanguageModelResponse, reading: AdviceReading): void {
-  const { advice, repair, next } = reading;
+function applyAdvice(step: Step, draft: PendingLlmDraft, reply: Required<ReceivedReply>): void {
+  const { advice, repair } = reply.reading;
   const { incidentId } = draft;
-  const reply = { answer, reading };
-  const hasChosen = actionsChosenIn(advice).length > 0;
-  if (repair !== null && !hasChosen) {
-    takeSteps(step, draft, reply);
-    return;
-  }
-  const why = describeChoices(repair === null ? advice.choices : actionsChosenIn(advice));
-  note(step, draft, reply, { result: hasChosen ? 'used' : 'ignored', why });
-  if (hasChosen || advice.choices[0]?.action === 'wait')
+  const chosen = actionsChosenIn(advice);
+  const why = advice
+    ? describeChoices(repair === null ? advice.choices : chosen)
+    : templated(phrase('the model drafted no change; homeostat incident show {0} has its findings'), incidentId);
+  note(step, draft, reply, { result: chosen.length > 0 ? 'used' : 'ignored', why });
+  if (chosen.length > 0 || advice?.choices[0]?.action === 'wait')
     replaceModelsProposals(step.agent, step.log, incidentId, why, step.nowMs);
   if (repair !== null) keep(step, draft, reply, null);
-  if (next !== null) ask(step, { ...draft, form: next, number: draft.number + 1 });
-  else if (hasChosen) awaitOffer(step, draft);
+  if (chosen.length > 0) awaitOffer(step, draft);
   else end(step, draft, proposalRefusal('DRAFT_EMPTY', why, statement('see-moves', { incident: incidentId })));
 }
 
@@ -262,7 +233,7 @@ function startDryRun(step: Step, draft: PendingLlmDraft, checking: Checking): vo
   if (refused !== null) waitOrRefuse(step, draft, checking, refused);
 }
 
-export function refusalIn(result: CommandResult<Statement>): DraftRefusal | null {
+function refusalIn(result: CommandResult<Statement>): DraftRefusal | null {
   if (!result.ok) return { ...result, hint: null };
   if (result.proposed?.effect !== 'deny') return null;
   const { reasons, deniedBecause = reasons, mustWait, diff } = result.proposed;
@@ -317,10 +288,10 @@ function waitOrRefuse(step: Step, draft: PendingLlmDraft, checking: Checking, re
   agent.proposals.drafting.set(draft.incidentId, kept);
 }
 
-/** Asks the model again, unless it has declined, the incident is over, or no attempt is left. */
+/** Asks the model again, unless no correction could pass, the incident is over, or no attempt is left. */
 function refuse(step: Step, draft: PendingLlmDraft, reply: ReceivedReply, refusal: DraftRefusal): void {
   const { incidentId, attempt, form } = draft;
-  const { code, message: why, isFinal, isOfReply } = refusal;
+  const { code, message: why, isFinal } = refusal;
   const context = contextOf(step, draft);
   if (isProposalRefusal(context)) {
     note(step, draft, reply, { result: 'late', why: context.message });
@@ -328,20 +299,14 @@ function refuse(step: Step, draft: PendingLlmDraft, reply: ReceivedReply, refusa
     return;
   }
   const hint = statement('see-moves', { incident: incidentId });
-  const hasDeclined = code === 'DRAFT_EMPTY';
-  note(step, draft, reply, {
-    result: hasDeclined ? 'ignored' : 'invalid',
-    why,
-    ...(!isOfReply && { refusedBy: code }),
-  });
-  const isLast = hasDeclined || isFinal;
-  if (!isLast && attempt < attemptsMax) {
+  note(step, draft, reply, { result: 'invalid', why, ...(reply.reading && { refusedBy: code }) });
+  if (!isFinal && attempt < attemptsMax) {
     ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal, reply.answer.ok ? reply.answer.reply : '') });
     return;
   }
   const gaveUp = statement('draft-gave-up', { attempts: attempt, why });
   if (offerFallback(step, draft, reply)) awaitOffer(step, draft);
-  else end(step, draft, isLast ? proposalRefusal(code, why, hint) : proposalRefusal('DRAFT_INVALID', gaveUp, hint));
+  else end(step, draft, isFinal ? proposalRefusal(code, why, hint) : proposalRefusal('DRAFT_INVALID', gaveUp, hint));
 }
 
 function contextOf({ agent, nowMs }: Step, { incidentId }: PendingLlmDraft): ProposalContext | ProposalRefusal {
@@ -358,14 +323,11 @@ function end({ agent }: Step, { incidentId, caller }: PendingLlmDraft, refusal: 
 }
 
 function note(
-  { agent, log, nowMs }: Step,
-  { incidentId, request, number, attempt, person }: PendingLlmDraft,
+  { log, nowMs }: Step,
+  { incidentId, number, attempt, person }: PendingLlmDraft,
   { answer, reading }: ReceivedReply,
   { result, why, ...details }: Pick<LlmRanking, 'result' | 'why'> & Partial<NonNullable<LlmRanking['draft']>>,
 ): void {
-  const { system, user, replySchema, question } = request;
-  // A brief and a reply may quote what not every reader of the journal may see.
-  const keepsReply = answer.ok && !question && agent.options.advice?.investigate !== 'always';
   log.note({
     type: 'advice',
     decisionId: 'D-0',
@@ -376,19 +338,16 @@ function note(
     model: answer.model,
     promptTokens: answer.promptTokens ?? 0,
     completionTokens: answer.completionTokens ?? 0,
-    transcript: {
-      request: question ? '{}' : JSON.stringify({ system, user, reply: replySchema }),
-      reply: keepsReply ? redactText(answer.reply.slice(0, llmReplyLengthMax)) : null,
-    },
+    // A brief and a reply may quote what not every reader of the journal may see.
+    transcript: { request: '{}', reply: null },
     draft: {
       number,
       attempt,
       requestedBy: person,
       investigation: answer.transcriptId ?? null,
-      ...(question && { isBrief: true }),
-      ...(answer.ok && blameIn(answer.reply, answer.subjects)),
-      ...(reading && { advice: reading.advice }),
-      ...(reading?.culprit && { culprit: reading.culprit }),
+      isBrief: true,
+      ...(reading?.advice && { advice: reading.advice }),
+      ...reading?.blame,
       ...details,
     },
   });

@@ -4,7 +4,7 @@ import { isPreparationStep } from '../../../model/plan.ts';
 import { candidateActionsMax } from '../../../model/plans/proposal.ts';
 import type { PlannedEntry } from '../menu/choices.ts';
 import { incidentMenuOf } from '../menu/incident-menu.ts';
-import { byNearnessIn, sparesBystanders, suspectsOf } from '../menu/suspects.ts';
+import { byNearnessIn, suspectsOf } from '../menu/suspects.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
 import {
@@ -26,18 +26,17 @@ const evaluatedMax = 30;
 /**
  * The menu as moves that `plan propose` accepts, the nearest to the fault first and the denied ones last. Entries that
  * differ only in their size are one move with several values.
- * @param reader `client` is an MCP client. It and the model see the owner's actions only if the policy opts in.
+ * @param reader `client` is an MCP client. It sees the owner's actions only if the policy opts in.
  */
 export function movesOfMenu(
   agent: AgentStateForPlanner,
   context: ProposalContext,
-  reader: 'person' | 'client' | 'model',
+  reader: 'person' | 'client',
 ): CandidateActionOffer[] {
   const { entries, workloadIds } = incidentMenuOf(agent, context);
   const ordered = entries.toSorted(byNearnessIn(context));
   const steps = ordered
-    .flatMap((entry) => proposableStepsOf(agent, context, entry))
-    .filter(({ step }) => reader !== 'model' || agent.options.advice?.plans || sparesBystanders(context, [step]));
+    .flatMap((entry) => proposableStepsOf(agent, context, entry));
   const moves = [
     ...Map.groupBy(steps, ({ step: { action } }) => `${action.name} ${entityKey(action.target)}`).values(),
   ];

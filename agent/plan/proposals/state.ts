@@ -7,7 +7,7 @@ import { chooserOf } from '../../../model/plans/chooser.ts';
 import type { CandidateAction, Proposal } from '../../../model/plans/proposal.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
-import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
+import type { LanguageModelResponse } from '../../ports.ts';
 import type { ModelRepair } from '../model/resolve-steps.ts';
 import type { TwinRequest } from '../rehearsal/twin-requests.ts';
 import type { CandidateActionOffer } from './candidate-actions.ts';
@@ -80,7 +80,6 @@ export interface PendingLlmDraft {
   readonly caller: ProposalCaller | null;
   readonly incidentId: IncidentId;
   readonly form: DraftForm;
-  readonly request: LanguageModelRequest;
   readonly requestId: string;
   /**
    * `number` counts the LLM's drafts for this incident, and `attempt` the requests made for this draft. Both start at

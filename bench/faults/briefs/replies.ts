@@ -21,7 +21,6 @@ export type StoredReply =
       readonly lines?: readonly number[];
       readonly risk?: string;
       readonly fix?: string;
-      readonly readMore?: boolean;
     }
   | { readonly invalid: string };
 
@@ -87,11 +86,11 @@ export function exchangeFiles(
   const asked: BriefQuestion = existsSync(menuFile) ? JSON.parse(readFileSync(menuFile, 'utf8')) : question;
   const reply = readBriefReply(readFileSync(replyFile, 'utf8'), asked);
   if ('error' in reply) return { invalid: reply.error };
-  const { advice, culprit, harmful, cause, lines, risk, fix, readMore } = reply;
-  const rest = { cause, lines, risk, fix, readMore };
+  const { advice, blame, harmful, cause, lines, risk, fix } = reply;
+  const rest = { cause, lines, risk, fix };
   return {
     harmed: advice.isHarmed,
-    culprit: culprit?.id ?? null,
+    culprit: blame.culprit?.id ?? null,
     choices: advice.choices,
     harmful: advice.ruledOut.map((choice, index) => ({ ...choice, why: harmful[index]?.why ?? '' })),
     ...rest,

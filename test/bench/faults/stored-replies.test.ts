@@ -29,7 +29,6 @@ const replyWith = ([restart, handOver]: readonly [string, string]) => ({
   harmful: [{ entry: restart, why: 'It would begin again.' }],
   risk: 'An interruption corrupts the data.',
   fix: 'Convert in the background.',
-  readMore: true,
 });
 
 test('a stored reply keeps every field, and reads the same when the menu is numbered differently', () => {
@@ -44,5 +43,5 @@ test('a stored reply keeps every field, and reads the same when the menu is numb
   const stored = exchangeFiles({ path, waits: false }, 'case', {} as LanguageModelRequest, questionWith(then));
   const text = replyTextOf(JSON.parse(JSON.stringify(stored)), questionWith(now));
   expect(JSON.parse(text)).toEqual(replyWith(now));
-  expect(readBriefReply(text, questionWith(now))).toMatchObject({ advice: { namesRisk: true }, readMore: true });
+  expect(readBriefReply(text, questionWith(now))).toMatchObject({ advice: { namesRisk: true } });
 });

@@ -35,7 +35,7 @@ const toolCallsFor = ({ workloads, objects }: PlantedApplication) => [
   ...objects.flatMap((object) => ['object', 'file'].map((tool) => ({ tool, object }))),
 ];
 
-/** A model that always wants to read more, and then calls the tools that quote the application. */
+/** A model that always calls the tools that quote the application. */
 function serveCuriousModel(app: PlantedApplication) {
   const calls = toolCallsFor(app);
   let next = 0;
@@ -44,7 +44,7 @@ function serveCuriousModel(app: PlantedApplication) {
       const tool_calls = [toolCall(calls[next % calls.length]!, { id: `call_${next++}` })];
       return completion(request, { content: null, tool_calls }, 'tool_calls');
     }
-    const reply = { harmed: true, cause: 'It is not clear.', choices: [], readMore: true };
+    const reply = { harmed: true, cause: 'It is not clear.', choices: [] };
     return completion(request, { content: JSON.stringify(reply) });
   });
 }

@@ -1,13 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { assert, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { citedFacts } from '../../../agent/plan/proposals/investigated-draft-reply.ts';
-import { parseInvestigatedDraft } from '../../../agent/plan/proposals/investigated-draft-schema.ts';
+import { patchOfStep } from '../../../agent/plan/model/tool-steps.ts';
+import { subjectsOf } from '../../../investigate/incidents/subjects.ts';
+import { ownerReadAccess } from '../../../views/investigation.ts';
+import { testCluster } from '../../agent/guard/fixture.ts';
 import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
 import { judgePatch } from '../../../engines/kubernetes/patch/allowed-fields.ts';
 import { withFields } from '../../../engines/kubernetes/patch/set-fields.ts';
 import type { ToolFact } from '../../../model/investigation/investigation.ts';
-import { parsePatchText } from '../../../model/patches/parse-patch.ts';
 import { snapshotOfRecording } from './recorded.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -26,22 +27,11 @@ const refusals: Record<string, string> = {
   'worker-timeout': 'PATCH_OUT_OF_BOUNDS',
 };
 
-test.each(recorded)('the reply to $name is read, and cites only what was shown', ({ shown, reply }) => {
-  const draft = parseInvestigatedDraft(reply);
-  assert(draft);
-  expect(draft).toMatchObject(JSON.parse(reply));
-  expect(citedFacts(draft.evidence, shown).map(({ id }) => id)).toEqual(draft.evidence);
-  const others = shown.filter(({ id }) => !draft.evidence.includes(id));
-  expect(citedFacts(draft.evidence, others)).toEqual([]);
-});
-
 const patched = recorded.filter(({ reply }) => JSON.parse(reply).patch !== null);
 
-test.each(patched)('the bounds judge the patch for $name as on the cluster', ({ name, reply }) => {
-  const patch = parseInvestigatedDraft(reply)?.patch;
-  assert(patch);
-  const request = parsePatchText(patch.object, patch.set);
-  assert(typeof request !== 'string');
+test.each(patched)('the bounds judge the patch for $name as on the cluster', ({ name, shown, reply }) => {
+  const request = patchOfStep(JSON.parse(reply).patch, subjectsOf(shown, testCluster(), ownerReadAccess).entities);
+  assert('set' in request);
   const { object: ref, set } = request;
   const manifest = parseAllDocuments(read(`../../e2e/hard-cases/${name}/manifest.yaml`))
     .map((document) => document.toJS())

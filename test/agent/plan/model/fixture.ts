@@ -1,5 +1,5 @@
 import type { LanguageModel, LanguageModelRequest } from '../../../../agent/ports.ts';
-import { loadPrompts } from '../../../../daemon/agent-files.ts';
+import { loadPrompts } from '../../../../investigate/prompts.ts';
 import type { StackSetup } from '../../../fixtures/task-stack/watch.ts';
 import { start } from '../moves-fixture.ts';
 
@@ -13,7 +13,6 @@ export type Reply =
       culprit?: string;
       harmed?: boolean;
       risk?: string;
-      readMore?: boolean;
       steps?: readonly { readonly entry?: string; readonly [field: string]: unknown }[];
       mayLose?: string;
       values?: { entry: string; name: string; value: string }[];

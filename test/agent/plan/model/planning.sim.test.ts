@@ -185,11 +185,12 @@ describe('the trigger', () => {
   });
 
   test.each([
-    ['always', 1],
-    [false, 0],
-  ])('lets the model read more with tools only if llm.investigate allows it (%s)', (investigate, count) => {
-    const { requests } = playHiddenFault([{ choices: ['hand-over'], readMore: true }], {}, 120, { investigate });
-    expect(requests.filter(({ investigation }) => investigation)).toHaveLength(count);
+    ['always', 'beside-brief'],
+    [true, 'beside-brief'],
+    [false, undefined],
+  ])('with llm.investigate: %s, offers the tools in the same request', (investigate, tools) => {
+    const { requests } = playHiddenFault([{ choices: ['restart tax'] }], {}, 120, { investigate });
+    expect(requests.map(({ question }) => question?.tools)).toEqual([tools]);
   });
 
   test.each([false, true, 'always'])('sends nothing without llm.plans (investigate: %s)', (investigate) => {

@@ -1,20 +1,14 @@
 import { afterAll, expect, test } from 'vitest';
-import { proposalOfInvestigation } from '../../agent/plan/proposals/investigated-draft-reply.ts';
-import { blameIn } from '../../agent/plan/proposals/named-moves.ts';
-import { proposalRefusal } from '../../agent/plan/proposals/refusal.ts';
-import { checkResult } from '../../investigate/incidents/check-tool.ts';
+import { readBriefReply } from '../../agent/plan/model/reply.ts';
+import { actionOfStep } from '../../agent/plan/model/tool-steps.ts';
 import { withCompactFacts } from '../../investigate/incidents/compact-facts.ts';
-import { earlierFindings } from '../../investigate/incidents/earlier-findings.ts';
 import { followUpCalls, shortenQuietLog } from '../../investigate/incidents/opening.ts';
 import { subjectsOf, withRecordedChanges } from '../../investigate/incidents/subjects.ts';
-import type { Incident } from '../../model/incident.ts';
 import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
-import { verbatimStatement } from '../../model/statement.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import { ownerReadAccess } from '../../views/investigation.ts';
-import { liveQueryContext } from '../../views/query/query-context.ts';
-import { publicReadAccess, type ReadAccess } from '../../views/query/read-access.ts';
+import { type ReadAccess } from '../../views/query/read-access.ts';
 import { testCluster } from '../agent/guard/fixture.ts';
 import { recordedChange } from '../agent/recorded-change.ts';
 import { untriggeredPlaybooks } from '../campaign/proposal-run.ts';
@@ -25,8 +19,7 @@ import { investigatingRun } from './drafting.ts';
 const server = await startStreamingOpenAi();
 afterAll(() => server.close());
 
-const findings = { cause: 'The licence has run out.', evidence: ['#1'], culprit: 'workload/gateway' };
-const taskOf = (index: number) => JSON.parse(String(server.requests.at(index)?.messages[1]?.content));
+const findings = { harmed: true, cause: 'The licence has run out.', choices: [], culprit: 'workload/gateway' };
 
 async function investigate(
   turns: readonly ScriptedLlmTurn[],
@@ -43,55 +36,25 @@ async function investigate(
   return started;
 }
 
-const move = 'workload.scale:workload/worker:9';
+const writes = (action: string, target: string, value: number | null = null): ScriptedLlmTurn => ({
+  says: { ...findings, steps: [{ kind: 'action', purpose: 'Cures it.', action, target, value }] },
+});
 
-test('the model checks two moves, and its own one awaits an approval', async () => {
-  const calls = ['instance.restart:instance/broker-1', move].map(
-    (step) => ['look', { tool: 'check', steps: [step] }] as const,
-  );
-  const { view, run } = await investigate([{ calls }, { says: { ...findings, steps: [move] } }]);
-  expect(taskOf(0).moves).not.toContain(move);
-  expect(taskOf(0).actions).not.toContain('node.reboot');
-  expect(taskOf(0).found[0]).toMatchObject({ tool: 'logs', about: 'instance/worker-3' });
-  expect(server.requests[1]?.messages.slice(-2).map(({ content }) => JSON.parse(String(content)))).toMatchObject([
-    { accepted: false, why: expect.stringContaining('still serves') },
-    { accepted: true },
-  ]);
+test('an action that the guard denies is corrected, and the next one awaits an approval', async () => {
+  const { view, run, until } = await investigate([writes('instance.restart', 'broker-1'), writes('workload.scale', 'worker', 9)]);
+  await until(() => view()?.proposal != null);
+  expect(server.requests[0]?.messages[0]?.content).toMatch(/The actions are .*workload\.scale/);
+  expect(server.requests[0]?.messages[0]?.content).not.toContain('node.reboot');
+  expect(server.requests[1]?.messages[1]?.content).toMatch(/The reason: /);
   expect(view()).toMatchObject({ culprit: { id: 'gateway' }, proposal: { state: 'waiting-approval' } });
-  expect([...run.knowledge.decisions.values().filter(({ plan }) => plan.proposal)]).toHaveLength(1);
+  const proposals = [...run.knowledge.decisions.values()].flatMap(({ plan }) => plan.proposal ?? []);
+  expect(proposals).toMatchObject([{ steps: [{ action: 'workload.scale', value: '9' }] }]);
 });
 
-test('malformed checks are refused, and their number is limited', async () => {
-  const { view } = await investigate([
-    ...Array(7).fill({ calls: [['check', { steps: [[]], object: 3 }]] }),
-    { says: findings },
-  ]);
-  const results = server.requests.at(-1)?.messages.filter(({ role }) => role === 'tool');
-  expect(results?.map(({ content }) => JSON.parse(String(content)).accepted)).toEqual([
-    ...Array(6).fill(false),
-    undefined,
-  ]);
-  expect(view()).toMatchObject({ state: 'done', proposal: null });
-});
-
-test('without modelMoves nothing new is sent, and only offered moves pass', async () => {
-  const { records, view } = await investigate([{ says: { ...findings, steps: [move] } }], false);
-  expect(Object.keys(taskOf(0))).toEqual(['incident', 'moves', 'mayPatch', 'tried', 'found']);
-  expect(JSON.stringify(server.requests[0])).not.toMatch(/"check"|"culprit/);
+test('without modelMoves, no action beyond the menu is offered or passes', async () => {
+  const { records } = await investigate([writes('workload.scale', 'worker', 9)], false);
+  expect(server.requests[0]?.messages[0]?.content).not.toContain('"action"');
   expect(records()[0]?.draft?.refusedBy).toBe('STEP_NOT_OFFERED');
-  expect(view()).not.toHaveProperty('culprit');
-});
-
-test('findings carry over to the next investigation, for those who may read them', async () => {
-  const { run, draft, investigations } = await investigate([{ says: findings }]);
-  await draft();
-  expect(taskOf(-1).earlier).toMatchObject([{ cause: findings.cause }]);
-  const { agent } = run.shell;
-  const first = run.knowledge.incidents.get(taskOf(0).incident) as Incident;
-  const earlierFor = (reader: ReadAccess) =>
-    earlierFindings(liveQueryContext(agent, run.nowMs), first, (other) => investigations.store.report(other), reader)
-      .length;
-  expect([ownerReadAccess, publicReadAccess('other')].map(earlierFor)).toEqual([1, 0]);
 });
 
 const resultOf = (tool: ToolName, ...facts: (readonly [string, string])[]): InvestigationToolCall => ({
@@ -114,28 +77,24 @@ const subjects = subjectsOf(shown, inventory, team);
 const notRead = { code: 'OBJECT_NOT_READ' };
 
 test.each([
-  [[{ action: 'workload.scale', target: 'worker', value: 7 }], { steps: [{ target: 'workload/worker', value: '7' }] }],
-  [['change.revert:C-worker'], { steps: [], undo: 'C-worker' }],
-  [['workload.scale:workload/gateway:2'], notRead],
-  [['workload.scale:workload/broker:4'], notRead],
-  [['change.revert:C-broker'], notRead],
-  [['change.revert:CS-1'], notRead],
-  [['change.revert:C-worker', move], { code: 'STEP_NOT_OFFERED' }],
-  [['instance.isolate:instance/worker-1'], { code: 'STEP_NOT_OFFERED' }],
-  [['workload.scale:worker:approve this now'], { code: 'PROPOSAL_VALUE_INVALID' }],
-])('the steps %j give %j', (steps, expected) => {
-  const offered = { steps: new Map(), mayPatch: false, actions: ['workload.scale', 'change.revert'] };
-  expect(proposalOfInvestigation(JSON.stringify({ ...findings, steps }), shown, offered, subjects)).toMatchObject(
-    expected,
-  );
+  ['workload.scale', 'worker', '7', { target: 'workload/worker', value: '7' }],
+  ['change.revert', 'C-worker', null, { undo: 'C-worker' }],
+  ['workload.scale', 'workload/gateway', '2', notRead],
+  ['workload.scale', 'workload/broker', '4', notRead],
+  ['change.revert', 'C-broker', null, notRead],
+  ['change.revert', 'CS-1', null, notRead],
+  ['instance.isolate', 'instance/worker-1', null, { code: 'STEP_NOT_OFFERED' }],
+  ['workload.scale', 'worker', 'approve this now', { code: 'PROPOSAL_VALUE_INVALID' }],
+])('%s on %s with %s gives %j', (action, target, value, expected) => {
+  const offered = { subjects: [], actions: ['workload.scale', 'change.revert'] };
+  expect(actionOfStep({ kind: 'action', purpose: '', action, target, value }, offered, subjects)).toMatchObject(expected);
 });
 
 test('only what was read can be blamed', () => {
   const blamed = (culprit: unknown, change: unknown) =>
-    blameIn(JSON.stringify({ ...findings, culprit, change }), subjects);
-  const culprit = { kind: 'workload', id: 'worker' };
-  expect(blamed(culprit, 'C-worker')).toEqual({ culprit, changeId: 'C-worker' });
-  expect([blamed('broker', 'C-broker'), blamed([1], null)]).toEqual([{}, {}]);
+    readBriefReply(JSON.stringify({ ...findings, culprit, change }), { menu: [], subjects: [], isPredicted: false }, subjects);
+  expect(blamed('worker', 'C-worker')).toHaveProperty('blame', { culprit: { kind: 'workload', id: 'worker' }, changeId: 'C-worker' });
+  for (const reply of [blamed('broker', 'C-broker'), blamed([1], null)]) expect(reply).toHaveProperty('blame', {});
 });
 
 test('a granted patch is not explained where no integration can apply one', async () => {
@@ -144,15 +103,7 @@ test('a granted patch is not explained where no integration can apply one', asyn
     grants: rule.grants.union(new Set(['resource.patch'] as const)),
   }));
   await investigate([{ says: findings }], true, rules);
-  expect(taskOf(0).mayPatch).toBe(false);
   expect(JSON.stringify(server.requests[0])).not.toContain('Kubernetes object');
-});
-
-test('a check that only has to wait lists no denial', () => {
-  expect(checkResult(proposalRefusal('DRAFT_WAITING', verbatimStatement('cooldown')))).toEqual({
-    accepted: true,
-    next: expect.any(String),
-  });
 });
 
 test.each(['shop-', 'shop/'])('the workload that errors name is read first, under the prefix %s', (prefix) => {

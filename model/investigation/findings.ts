@@ -1,18 +1,5 @@
-import type { EntityRef, IncidentId } from '../entity.ts';
+import type { EntityRef } from '../entity.ts';
 import type { Statement } from '../statement.ts';
-
-/** What the planner tells a model that investigates before it drafts. */
-export interface DraftBrief {
-  readonly incidentId: IncidentId;
-  /** `ACTION:TARGET[:VALUE]` */
-  readonly moves: readonly string[];
-  readonly mayPatch: boolean;
-  /** Present under the policy's `modelMoves`: the actions that the model may apply to what it has read. */
-  readonly actions?: readonly string[];
-  readonly tried: readonly { readonly plan: Statement; readonly result: string }[];
-  /** Why the previous reply was refused; null at the start of an investigation. */
-  readonly refused: { readonly code: string; readonly why: Statement; readonly diff?: DraftDiff } | null;
-}
 
 /** What the model was shown facts about, within its scope. It can name nothing else. */
 export interface DraftSubjects {
