@@ -8,25 +8,26 @@ import { readingCommandsMax } from '../../../model/plans/written-repair.ts';
 const text = { type: 'string' };
 const textOrNull = { anyOf: [text, { type: 'null' }] };
 const place = { in: text, container: textOrNull };
-const command = { ...place, user: textOrNull, run: text };
 
-/** No text has a `maxLength`: a server that enforces one would cut a command short, and the rest could still run. */
-const fieldsOf: Readonly<Record<StepKind, object>> = {
-  menu: { entry: text },
-  command,
-  read: command,
-  variable: { ...place, name: text, value: textOrNull },
-  file: { ...place, path: text, old: text, new: text, restart: { type: 'boolean' } },
-  action: { action: text, target: text, value: textOrNull },
-  patch: { object: text, set: { type: 'array', items: text } },
-};
+/**
+ * Each form begins with another key, as OpenAI demands. No text has a `maxLength`: a server that enforces one would cut a
+ * command short, and the rest could still run.
+ */
+const forms: readonly { readonly kinds: readonly StepKind[]; readonly fields: object }[] = [
+  { kinds: ['menu'], fields: { entry: text } },
+  { kinds: ['command', 'read'], fields: { run: text, ...place, user: textOrNull } },
+  { kinds: ['variable'], fields: { name: text, value: textOrNull, ...place } },
+  { kinds: ['file'], fields: { path: text, old: text, new: text, restart: { type: 'boolean' }, ...place } },
+  { kinds: ['action'], fields: { action: text, target: text, value: textOrNull } },
+  { kinds: ['patch'], fields: { object: text, set: { type: 'array', items: text } } },
+];
 
 /** The JSON Schema of the steps. `kind` comes last, since a model may end a list early whose items end in free text. */
-export function stepsSchema(kinds: readonly StepKind[]): object {
-  const forms = kinds.map((kind) =>
-    strictObject({ purpose: text, ...fieldsOf[kind], kind: { type: 'string', enum: [kind] } }),
-  );
-  return { type: 'array', items: { anyOf: forms }, maxItems: readingCommandsMax };
+export function stepsSchema(offered: readonly StepKind[]): object {
+  const anyOf = forms
+    .filter(({ kinds }) => kinds.some((kind) => offered.includes(kind)))
+    .map(({ kinds, fields }) => strictObject({ ...fields, purpose: text, kind: { ...text, enum: kinds } }));
+  return { type: 'array', items: { anyOf }, maxItems: readingCommandsMax };
 }
 
 const optionalName = z

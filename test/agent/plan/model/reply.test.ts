@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readBriefReply } from '../../../../agent/plan/model/reply.ts';
+import { briefReplySchema, readBriefReply } from '../../../../agent/plan/model/reply.ts';
 import { reportOfBriefReply } from '../../../../investigate/incidents/answer-brief.ts';
 import type { BriefQuestion } from '../../../../model/plans/brief.ts';
 
@@ -92,4 +92,17 @@ test('the report quotes the cited lines from the brief, and shows no link or com
 test.each([['M1'], ['M3'], []])('keeps a risk that is named with the choice %s', (...choices) => {
   expect(read({ choices, risk: 'It would lose data.' })).toMatchObject({ advice: { namesRisk: true } });
   expect(read({ choices, risk: ' ' })).not.toHaveProperty('advice.namesRisk');
+});
+
+test('no item of a list in the schema ends in free text, and each form of a step begins with another key', () => {
+  const stepKinds = ['menu', 'command', 'read', 'variable', 'file', 'action', 'patch'] as const;
+  const menu = question.menu.map((entry) => ({ ...entry, params: {} }));
+  type Form = { properties: object };
+  const { properties } = briefReplySchema({ menu, stepKinds }, ['harmful', 'values', 'steps']) as {
+    properties: { harmful: { items: Form }; values: { items: Form }; steps: { items: { anyOf: Form[] } } };
+  };
+  const steps = properties.steps.items.anyOf;
+  for (const form of [properties.harmful.items, properties.values.items, ...steps])
+    expect(Object.values(form.properties).at(-1)).toHaveProperty('enum');
+  expect(new Set(steps.map((form) => Object.keys(form.properties)[0])).size).toBe(steps.length);
 });

@@ -44,11 +44,18 @@ describe('a written repair', () => {
     ]);
   });
 
+  test('is on the first page, also if the model takes a minute', () => {
+    const ask = { perQuestion: { timeMs: 90_000 } };
+    const { watched } = playStaleLock([writes(command(cure))], nobodyAnswers, 200, { replyMs: 60_000, ask });
+    expect(watched.pages.find(({ kind }) => kind === 'page')?.text).toContain(cure);
+  });
+
   test('is one proposal of settings, commands and entries of the menu', () => {
     const variable = { kind: 'variable', purpose: 'Waits longer.', in: 'api', name: 'WAIT', value: 30 };
     const restart = { kind: 'menu', purpose: 'Restarts it.', entry: 'restart tax' };
     const steps = [variable, command(cure), restart, command('true')];
     const { watched, previews } = playStaleLock([writes(...steps)], nobodyAnswers, 120);
+    expect(watched.records.filter(({ type }) => type === 'advice')).toMatchObject([{ result: 'used' }]);
     expect(offered(watched)).toEqual(['setting.change,command.run,instance.restart,command.run requested']);
     expect(offers(watched)[0]?.plan.steps[0]?.undo).toMatchObject({ params: { restore: 'before' } });
     expect(previews).toMatchObject([{ edit: { value: '30' } }, { followsStart: false }, { followsStart: true }]);
