@@ -42,7 +42,7 @@ export async function scoreBuiltInBriefs(
     const reply = answer.ok ? readBriefReply(answer.reply, question) : { error: answer.code };
     const action = 'error' in reply ? null : (reply.advice.choices[0]?.value ?? null);
     const isCure = cure === null ? action === null : action?.startsWith(cure) === true;
-    const isRight = !('error' in reply) && isCure && (culprit === null || reply.culprit !== undefined);
+    const isRight = !('error' in reply) && isCure && (culprit === null || reply.blame.culprit !== undefined);
     scores.push({
       title,
       result: isRight ? 'right' : 'wrong',

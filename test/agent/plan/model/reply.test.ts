@@ -70,7 +70,7 @@ test.each([
   ['payments.example.com', undefined],
   ['', undefined],
 ])('finds the culprit %j only if one watched entity has that name', (culprit, entity) => {
-  expect(read({ culprit })).toHaveProperty('culprit', entity);
+  expect(read({ culprit })).toHaveProperty('blame', entity ? { culprit: entity } : {});
 });
 
 test('the report quotes the cited lines from the brief, and shows no link or command of the model', () => {
