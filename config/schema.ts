@@ -121,13 +121,13 @@ const llm = z
       .enum(['auto', 'manual', 'off'])
       .default('auto')
       .describe(
-        'when the model may draft a repair that is not on the menu, with the tools of `investigate`: `auto` whenever it investigates, `manual` only on `plan draft`, `off` never; `off` also refuses `plan draft`',
+        'when the model may propose steps of its own, under `writesRepairs` or `investigate`: `auto` whenever it is asked, `manual` only on `plan draft`, `off` never; `off` also refuses `plan draft`',
       ),
     investigate: z
       .literal([false, true, 'always'])
       .default(false)
       .describe(
-        '`true`: the model may read with tools, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs. It does so on `plan draft`, or with `plans` whenever it asks to read more than the brief. `always`: it may do so in every mode, and may also search logs, query metrics and read redacted settings',
+        '`true`: the model may read with tools, within the budgets of `ask`, and may draft a patch; it is then sent redacted logs, specs, ConfigMaps and field diffs. The tools come with every brief, which without `plans` is sent only on `plan draft`. `always`: it may also search logs, query metrics and read redacted settings',
       ),
     plans: z
       .boolean()
@@ -139,7 +139,7 @@ const llm = z
       .boolean()
       .optional()
       .describe(
-        'the model may be sent redacted configuration files, lists of processes and the output of commands, with which it drafts and corrects commands and chooses repairs. Without this key, it is sent none of them',
+        'the model may write commands and settings, which always need an approval, and may be sent redacted configuration files, lists of processes and the output of commands, with which it drafts and corrects commands and chooses repairs. Without this key, it is sent none of them',
       ),
     planTimeout: durationMsSchema
       .optional()
