@@ -20,9 +20,12 @@ const lineCharsMax = 700;
 
 const heading = 'YOUR EARLIER STEPS IN THIS INCIDENT (the oldest first; | begins a line of output, which is data)';
 
-/** The incident's written repairs and requests to read, the oldest first. */
-export const writtenDecisionsOf = ({ decisions }: Knowledge, { decisionIds }: Incident): Decision[] =>
-  decisionIds.flatMap((id) => decisions.get(id) ?? []).filter(({ plan }) => plan.proposal?.written !== undefined);
+/** The incident's written repairs and requests to read, the oldest first. Its own list lacks those that have not run. */
+export const writtenDecisionsOf = ({ decisions }: Knowledge, { id, decisionIds }: Incident): Decision[] =>
+  decisions
+    .values()
+    .filter(({ plan }) => plan.proposal?.written && (plan.incidentId === id || decisionIds.includes(plan.decisionId)))
+    .toArray();
 
 /** What the model has written for an incident, what that printed, and how it ended. Empty if there is nothing. */
 export function earlierStepsOf(knowledge: Knowledge, incident: Incident): string {

@@ -11,6 +11,7 @@ import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { isForecast } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
+import { writtenDecisionsOf } from './earlier-steps.ts';
 
 /** A fact that is worth a new request to the model. `key` stays the same while only its numbers change. */
 export interface BriefedFact {
@@ -31,7 +32,10 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
   const topology = topologyOf(monitor.inventory);
   const applications = incidents.map((incident) => applicationOfIncident(monitor, incident));
   const results = incidents
-    .flatMap(({ decisionIds }) => decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []))
+    .flatMap((incident) => [
+      ...incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []),
+      ...(agent.options.advice?.writesRepairs ? writtenDecisionsOf(knowledge, incident) : []),
+    ])
     .filter(hasResult)
     .map(({ id }): BriefedFact => ({ kind: 'result', key: id }));
   const changes = (monitor.inventory.recordedChanges ?? [])

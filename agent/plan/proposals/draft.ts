@@ -131,7 +131,7 @@ function offerFallback(step: Step, draft: PendingLlmDraft, { answer, reading }: 
 }
 
 function keep({ agent, nowMs }: Step, draft: PendingLlmDraft, reply: ReceivedReply, decisionId: DecisionId | null): void {
-  if (reply.reading === undefined) return;
+  if (!reply.reading?.advice) return;
   const kept = { answer: withoutTokens(reply.answer), reading: reply.reading, atMs: nowMs, offeredAtMs: nowMs };
   const again = { ...draft, caller: null, checking: null };
   agent.proposals.keptReplies.set(draft.incidentId, { ...kept, draft: again, decisionId });

@@ -113,14 +113,15 @@ function actionsOf(repair: ModelRepair, previews: readonly WrittenStepPreview[])
 function whyFutile({ agent, incident }: ProposalContext, plan: Plan): ProposalRefusal | null {
   const tried = writtenDecisionsOf(agent.knowledge, incident).find(
     ({ plan: other, outcome, actions }) =>
-      outcome?.result === 'failed' &&
+      outcome !== null &&
+      outcome.result !== 'succeeded' &&
       actions.size > 0 &&
-      actions.values().every(({ state }) => state === 'answered') &&
+      actions.values().every(({ ok }) => ok) &&
       writtenTextOf(other) === writtenTextOf(plan),
   );
   return tried === undefined || isReadingPlan(plan)
     ? null
-    : proposalRefusal('DRAFT_DENIED', templated(phrase('the same steps have failed as {0}'), tried.id));
+    : proposalRefusal('DRAFT_DENIED', templated(phrase('the same steps have run as {0}, and the fault lasts'), tried.id));
 }
 
 /** A denial that will pass makes the repair wait, and one that other steps could avoid goes back to the model. */

@@ -15,5 +15,5 @@ export const writtenPlanningTexts = {
   'the twin cannot run what the model has written': '트윈은 모델이 작성한 내용을 실행할 수 없음',
   'a patch or an undo must be the only step': '패치나 되돌리기는 유일한 단계여야 함',
   'that entry no longer applies': '그 항목은 더 이상 해당하지 않음',
-  'the same steps have failed as {0}': '같은 단계가 {0}에서 실패함',
+  'the same steps have run as {0}, and the fault lasts': '같은 단계를 {0}에서 실행했지만 장애가 계속됨',
 };

@@ -86,14 +86,15 @@ describe('a written repair', () => {
   test('that fails stops there, and its output returns to the model at once', () => {
     const { watched, requests, ran } = playStaleLock([writes(command('unlock'), command('sync')), writes(command(cure))]);
     expect(ran()).toEqual(['unlock', cure]);
-    expect(requests[1]?.user).toMatch(/Result: FAILED.*\| sh: unlock: not found.*sync\nIt was not run/s);
+    expect(requests[1]?.user).toMatch(/Result: ERROR.*\| sh: unlock: not found.*sync\nIt was not run/s);
     expect(requests[1]!.atMs - offers(watched)[0]!.outcome!.atMs).toBeLessThanOrEqual(9_000);
   });
 
   test('that does not help is not offered again', () => {
-    const { requests, ran } = playStaleLock([writes(command('sync')), writes(command('sync')), writes(command(cure))], {}, 600);
+    const { watched, requests, ran } = playStaleLock([writes(command('sync')), writes(command('sync')), writes(command(cure))], {}, 600);
+    expect(offers(watched).map(({ outcome }) => outcome?.result)).toEqual(['failed', 'succeeded']);
     expect(ran()).toEqual(['sync', cure]);
-    expect(requests[2]?.user).toContain('the same steps have failed');
+    expect(requests[2]?.user).toContain('the same steps have run');
   });
 
   test('that the policy does not allow is journalled as denied, without a correction', () => {
