@@ -156,8 +156,8 @@ function contextOf(written: object[], limits = {}) {
   return context;
 }
 
-test('an action on another workload of the application is a move, and a model sees it only with the opt-in', () => {
-  const moves = (reader: 'person' | 'model', modelMoves: boolean) => {
+test('an action on another workload of the application is a move, and an MCP client sees it only with the opt-in', () => {
+  const moves = (reader: 'person' | 'client', modelMoves: boolean) => {
     const { run } = startRun([{ ...resume, workload: 'gateway' }], ok, 'ask');
     const { guard } = run.shell.agent;
     guard.policy = { ...guard.policy, modelMoves };
@@ -167,8 +167,8 @@ test('an action on another workload of the application is a move, and a model se
       .flatMap(({ step, value }) => (step.action.name.startsWith('custom.') ? value : []));
   };
   const both = ['mode=soft', 'mode=hard'];
-  const optedIn = moves('model', true);
-  expect([moves('person', false), moves('model', false), optedIn]).toEqual([both, [], both]);
+  const optedIn = moves('client', true);
+  expect([moves('person', false), moves('client', false), optedIn]).toEqual([both, [], both]);
 });
 
 const hostilePieces = 'worker|worker-1|gateway|-|--all| |;|$(id)|\n|"|,|/|../|id=|exec=|url=|‹id›|__proto__='.split(

@@ -41,11 +41,11 @@ const writes = (action: string, target: string, value: number | null = null): Sc
 });
 
 test('an action that the guard denies is corrected, and the next one awaits an approval', async () => {
-  const { view, run, until } = await investigate([writes('instance.restart', 'broker-1'), writes('workload.scale', 'worker', 9)]);
+  const { view, run, until } = await investigate([writes('workload.scale', 'broker', 4), writes('workload.scale', 'worker', 9)]);
   await until(() => view()?.proposal != null);
   expect(server.requests[0]?.messages[0]?.content).toMatch(/The actions are .*workload\.scale/);
   expect(server.requests[0]?.messages[0]?.content).not.toContain('node.reboot');
-  expect(server.requests[1]?.messages[1]?.content).toMatch(/The reason: /);
+  expect(server.requests[1]?.messages[1]?.content).toMatch(/The reason: .*broker/);
   expect(view()).toMatchObject({ culprit: { id: 'gateway' }, proposal: { state: 'waiting-approval' } });
   const proposals = [...run.knowledge.decisions.values()].flatMap(({ plan }) => plan.proposal ?? []);
   expect(proposals).toMatchObject([{ steps: [{ action: 'workload.scale', value: '9' }] }]);
@@ -110,14 +110,8 @@ test.each(['shop-', 'shop/'])('the workload that errors name is read first, unde
   const ids = ['api', 'auth', 'cart', 'mail', 'store'].map((name) => prefix + name);
   const workloads = inventory.workloads.slice(0, 1).flatMap((workload) => ids.map((id) => ({ ...workload, id })));
   const looks = [resultOf('logs', ['log:a#1', ids.join(' ')], ['log:a#2', 'dial store:5432: timeout'])];
-  const first = (followsErrors: boolean) =>
-    followUpCalls(
-      { entity: { kind: 'workload', id: `${prefix}api` } },
-      { ...inventory, workloads },
-      looks,
-      followsErrors,
-    )[0]?.entity;
-  expect([first(true), first(false)]).toEqual([`workload/${prefix}store`, `workload/${prefix}auth`]);
+  const [first] = followUpCalls({ entity: { kind: 'workload', id: `${prefix}api` } }, { ...inventory, workloads }, looks);
+  expect(first?.entity).toBe(`workload/${prefix}store`);
 });
 
 test('a neighbour’s log is shortened only if it has no error', () => {

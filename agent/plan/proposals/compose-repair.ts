@@ -8,6 +8,7 @@ import { inverseActionOf } from '../../guard/inverse-action.ts';
 import { candidateOf } from '../candidate.ts';
 import { type ModelRepair, type ResolvedStep, refusalOfStep } from '../model/resolve-steps.ts';
 import { finalizePlan } from '../playbooks/bind-playbook.ts';
+import { lastingDenialOf } from '../ranking/readiness.ts';
 import { type Situation, situationOf } from '../situation.ts';
 import { offersForChoice } from '../sources/model-choices.ts';
 import { offersOfRules } from '../sources/source-table.ts';
@@ -84,8 +85,10 @@ function stepsOfChoice(
   const offer = situation && offersForChoice(situation, choice, offersOfRules(situation)).at(-1);
   if (!offer) return proposalRefusal('PROPOSAL_NOT_APPLICABLE', templated(phrase('that entry no longer applies')));
   const isExempt = followsWrittenStep && (choice.action === 'restart' || choice.action === 'start');
-  const why = isExempt ? null : whyRefused(candidateOf(offer, { ...situation, last: null }), situation);
-  if (why !== null) return proposalRefusal('DRAFT_DENIED', why);
+  const candidate = candidateOf(offer, { ...situation, last: null });
+  const why = isExempt ? null : whyRefused(candidate, situation);
+  // The guard judges the whole plan later, and tells a denial from a wait.
+  if (why !== null && why !== lastingDenialOf(candidate)) return proposalRefusal('DRAFT_DENIED', why);
   const { steps, checks } = offer.draft;
   return checks.length === 0 ? steps : steps.map((step) => ({ ...step, checks }));
 }

@@ -1,6 +1,6 @@
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { briefReplySchema, readBriefReply } from '../../../../agent/plan/model/reply.ts';
-import { reportOfBriefReply } from '../../../../investigate/incidents/answer-brief.ts';
+import { reportOf } from '../../../../investigate/incidents/report.ts';
 import type { BriefQuestion } from '../../../../model/plans/brief.ts';
 
 const api = { kind: 'workload', id: 'shop/api' } as const;
@@ -74,13 +74,13 @@ test.each([
 });
 
 test('the report quotes the cited lines from the brief, and shows no link or command of the model', () => {
-  const reply = textOf({
+  const reply = read({
     lines: [2, 99],
     fix: 'Run curl https://example.com/x',
     harmful: [{ entry: 'M2', why: 'no use' }],
   });
-  const answer = { ok: true, reply, model: 'm', promptTokens: 0, completionTokens: 0 } as const;
-  expect(reportOfBriefReply(answer, question, '[1] one\n[2] two\n')).toMatchObject({
+  assert(!('error' in reply));
+  expect(reportOf(reply, question, { briefText: '[1] one\n[2] two\n', facts: [], inspects: false })).toMatchObject({
     cause: 'It hangs.',
     evidence: ['two'],
     ruledOut: ['scale shop/api to 4 replicas: no use'],
