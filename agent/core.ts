@@ -1,6 +1,6 @@
-import type { KeptRepair } from '../model/actions/repair-steps.ts';
 import type { Action } from '../model/action.ts';
 import type { PreflightResult } from '../model/actions/action-answer.ts';
+import type { KeptRepair } from '../model/actions/repair-steps.ts';
 import type { FleetUpdate } from '../model/cluster/fleet.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
@@ -91,7 +91,9 @@ export type CoreInput =
   | PolicyReload;
 
 /** What the owner has accepted in a review. Its `text` is for display, without secrets. Only a command has a `workload`. */
-export type AcceptedText = Readonly<Record<'name' | 'text' | 'hash' | 'by' | 'at', string> & { workload?: string; kept?: KeptRepair }>;
+export type AcceptedText = Readonly<
+  Record<'name' | 'text' | 'hash' | 'by' | 'at', string> & { workload?: string; kept?: KeptRepair }
+>;
 
 /** The result of reading the policy file. With a `problem`, `policy` is the last valid one and `mode` is lowered. */
 export interface PolicyReload extends Pick<ControlRecord, 'rejectedFile'> {

@@ -12,7 +12,6 @@ import type { BriefQuestion } from '../model/plans/brief.ts';
 import type { WrittenStepPreview, WrittenStepRequest } from '../model/plans/written-repair.ts';
 import type { AgentRecord, JournalRow } from '../model/record.ts';
 import type { ClusterSnapshot } from '../model/simulation/cluster-snapshot.ts';
-import type { Statement } from '../model/statement.ts';
 
 /*
  * The agent's ports to the outside world. Slow calls respond through callbacks instead of promises, so that the

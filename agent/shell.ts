@@ -328,7 +328,9 @@ class PortShell implements AgentShell {
         );
         return;
       case 'draft':
-        ports.model?.ask(request.request, (answer) => this.push({ type: 'drafted', requestId: request.requestId, answer }));
+        ports.model?.ask(request.request, (answer) =>
+          this.push({ type: 'drafted', requestId: request.requestId, answer }),
+        );
         return;
       case 'infer': {
         const { id, model, input } = request;

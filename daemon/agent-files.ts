@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { FailureModel } from '../agent/analyze/predict/failure/failure-model.ts';
 import { parseFailureModel } from '../agent/analyze/predict/failure/parse-model.ts';

@@ -5,13 +5,13 @@ import { displayable } from '../agent/plan/model/words.ts';
 import type { LanguageModel, LanguageModelRequest, LanguageModelResponse } from '../agent/ports.ts';
 import type { LlmConfig } from '../config/config.ts';
 import { createChatLanguageModel } from '../investigate/llm/chat-model.ts';
+import { loadPrompts } from '../investigate/prompts.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { stripLlmReasoning } from '../model/investigation/reply-json.ts';
 import { currentLocale } from '../model/messages/language.ts';
 import type { BriefQuestion } from '../model/plans/brief.ts';
 import { minuteMs, secondMs } from '../model/time.ts';
 import type { SimWorld } from '../sim/world.ts';
-import { loadPrompts } from '../investigate/prompts.ts';
 import { standInReply } from './demo-stand-in.ts';
 import { systemTime } from './system-clock.ts';
 

@@ -94,12 +94,19 @@ export class Drafter {
     const context = this.#parts.context();
     const { nowMs: atMs } = context;
     const teams = teamsOfIncident(context.knowledge, context.inventory, incident);
-    const save = (report: InvestigationReport) => store.saveReport(incident, atMs, { ...report, readFrom: [...teams.values()] });
+    const save = (report: InvestigationReport) =>
+      store.saveReport(incident, atMs, { ...report, readFrom: [...teams.values()] });
     const earlier = question.refused && store.report(incident);
     const refused = question.refused && earlier && withRefusal(earlier, question.refused);
     if (refused) save(refused);
-    const reader = (): ReadAccess => ({ ...readerOfTeams(this.#parts.context().inventory, teams), mayInspect: consultant.isAlways });
-    const tools = question.tools && ((question.refused && this.#readings.get(incident.id)) ?? (await this.#begin(consultant, incident, request, reader)));
+    const reader = (): ReadAccess => ({
+      ...readerOfTeams(this.#parts.context().inventory, teams),
+      mayInspect: consultant.isAlways,
+    });
+    const tools =
+      question.tools &&
+      ((question.refused && this.#readings.get(incident.id)) ??
+        (await this.#begin(consultant, incident, request, reader)));
     const failure = (code: string) => ({ ok: false, code, message: '', model: consultant.access.model }) as const;
     const budget = tools ? consultant.investigationBudget : consultant.access.ask.perQuestion;
     // The budget is checked and reserved in one step, so that concurrent requests cannot overspend it.
@@ -110,7 +117,9 @@ export class Drafter {
     const number = store.begin(`draft ${incident.id}`, atMs, allowed);
     if (number === null) return failure('BUDGET_NOT_KEPT');
 
-    const { reply, steps, spent } = await (tools ? tools.ask(request, allowed, signal) : this.#askOnce(consultant, model, { ...request, tokensMax: allowed.tokens }));
+    const { reply, steps, spent } = await (tools
+      ? tools.ask(request, allowed, signal)
+      : this.#askOnce(consultant, model, { ...request, tokensMax: allowed.tokens }));
     const citable = tools?.citable(request.user) ?? { briefText: request.user, facts: [], inspects: false };
     const subjects = subjectsOf(citable.facts, this.#parts.context().inventory, reader());
     const read = 'text' in reply ? readBriefReply(reply.text, question, subjects) : null;
@@ -121,11 +130,17 @@ export class Drafter {
     const looks = [{ ...briefAsToolResult(request.user), startMs: atMs, endMs: atMs }, ...(tools?.looks ?? [])];
     const transcriptId = this.#keepTranscript(context, incident, number, { looks, steps, spent });
     const promptTokens = sum(steps.map(({ inputTokens }) => inputTokens));
-    const usage = { model: consultant.access.model, promptTokens, completionTokens: spent.tokens - promptTokens, transcriptId };
+    const usage = {
+      model: consultant.access.model,
+      promptTokens,
+      completionTokens: spent.tokens - promptTokens,
+      transcriptId,
+    };
     if ('text' in reply) return { ok: true, reply: reply.text, ...(tools && { subjects }), ...usage };
     // The server's message may repeat the prompt, so it stays out of the journal.
     if (reply.reason) onProblem(`the model failed with ${reply.problem}: ${reply.reason}`);
-    const isDaySpent = /^BUDGET_(TOKENS|COST)$/.test(reply.problem) && (allowed.tokens < budget.tokens || allowed.cost < budget.cost);
+    const isDaySpent =
+      /^BUDGET_(TOKENS|COST)$/.test(reply.problem) && (allowed.tokens < budget.tokens || allowed.cost < budget.cost);
     return { ok: false, code: isDaySpent ? 'BUDGET_DAY' : reply.problem, message: transcriptId, ...usage };
   }
 
@@ -142,7 +157,11 @@ export class Drafter {
     const tokens = { inputTokens: answer.promptTokens ?? 0, outputTokens: answer.completionTokens ?? 0 };
     const steps = [{ startMs, endMs, ...tokens, problem: answer.ok ? null : answer.code }];
     const spent = { ...totalLlmUsage(steps, consultant.access.ask.price), timeMs: endMs - startMs };
-    return { reply: answer.ok ? { text: answer.reply } : { problem: answer.code, reason: answer.message }, steps, spent };
+    return {
+      reply: answer.ok ? { text: answer.reply } : { problem: answer.code, reason: answer.message },
+      steps,
+      spent,
+    };
   }
 
   /** Settles the reserved budget and stores the transcript, whose id it returns. */
@@ -161,10 +180,16 @@ export class Drafter {
     return answer.id;
   }
 
-  async #begin(consultant: LlmInvestigator, incident: Incident, { question, user }: ModelRequest, reader: () => ReadAccess): Promise<ToolReading> {
+  async #begin(
+    consultant: LlmInvestigator,
+    incident: Incident,
+    { question, user }: ModelRequest,
+    reader: () => ReadAccess,
+  ): Promise<ToolReading> {
     const { context, callTool } = this.#parts;
     const { knowledge, inventory } = context();
-    for (const id of this.#readings.keys()) if (knowledge.incidents.get(id)?.resolvedAtMs !== null) this.#readings.delete(id);
+    for (const id of this.#readings.keys())
+      if (knowledge.incidents.get(id)?.resolvedAtMs !== null) this.#readings.delete(id);
     const look = async (call: ToolCall) => {
       const found = await callTool(call, reader());
       if (call.tool !== 'changes') return found;

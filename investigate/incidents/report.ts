@@ -66,14 +66,18 @@ function changeOf(steps: readonly ReplyStep[]): InvestigationReport['change'] {
 }
 
 /** Notes why the planner sent a report's change back. The dry run also knew the old values. */
-export function withRefusal(report: InvestigationReport, { why, diff }: NonNullable<BriefQuestion['refused']>): InvestigationReport {
+export function withRefusal(
+  report: InvestigationReport,
+  { why, diff }: NonNullable<BriefQuestion['refused']>,
+): InvestigationReport {
   if (report.change === null) return report;
   return { ...report, change: { ...report.change, refusedBecause: why, ...(diff?.length ? { diff } : {}) } };
 }
 
 /** The report of a correction. If that gives the change up or repeats it, the refused change stays on show. */
 export function correctedReport(report: InvestigationReport, { change }: InvestigationReport): InvestigationReport {
-  const valuesOf = (one: InvestigationReport['change']) => JSON.stringify([one?.target, one?.diff.map(({ after }) => after)]);
+  const valuesOf = (one: InvestigationReport['change']) =>
+    JSON.stringify([one?.target, one?.diff.map(({ after }) => after)]);
   if (report.change === null) return { ...report, change };
   const isRepeated = change !== null && valuesOf(change) === valuesOf(report.change);
   return isRepeated ? { ...report, change: { target: change.target, diff: change.diff } } : report;

@@ -34,7 +34,11 @@ export class ToolReading {
   #spent = zeroLlmUsage;
 
   /** @param briefText the facts are numbered after its lines, so that one number cites either */
-  constructor(consultant: LlmInvestigator, callTool: (call: ToolCall) => Promise<InvestigationToolCall>, briefText = '') {
+  constructor(
+    consultant: LlmInvestigator,
+    callTool: (call: ToolCall) => Promise<InvestigationToolCall>,
+    briefText = '',
+  ) {
     this.#consultant = consultant;
     this.#callTool = callTool;
     this.#lastNumber = Number(briefText.match(/(?<=^\[)\d+(?=\] )/gm)?.at(-1) ?? 0);
@@ -43,7 +47,10 @@ export class ToolReading {
   /** Gives the model what the rules found, where there is no incident to read it from. */
   tell(finding: readonly string[]): void {
     const facts = finding.map((text) => ({ id: 'finding', text: sanitizeText(text) }));
-    this.#keep({ by: 'rules', tool: 'incidents', about: '', facts, leftOut: 0, problem: null }, this.#consultant.nowMs());
+    this.#keep(
+      { by: 'rules', tool: 'incidents', about: '', facts, leftOut: 0, problem: null },
+      this.#consultant.nowMs(),
+    );
   }
 
   /** Reads what the model will need first, where there is no brief. */
@@ -70,7 +77,9 @@ export class ToolReading {
       tool: { ...tool, read: async (...call) => this.#show(await tool.read(...call)) },
       replySchema,
       isValid: (text) => !('error' in readBriefReply(text, question)),
-      ...(startsWithBrief ? { replyTokens: request.maxCompletionTokens } : consultant.isAlways && { replyTokens: reportTokens }),
+      ...(startsWithBrief
+        ? { replyTokens: request.maxCompletionTokens }
+        : consultant.isAlways && { replyTokens: reportTokens }),
       allowed,
       signal,
     });
@@ -91,10 +100,8 @@ export class ToolReading {
       explanationText,
     );
     const result = await this.ask(request, allowed, signal);
-    const reply =
-      'text' in result.reply ? readBriefReply(result.reply.text, request.question) : null;
-    const report =
-      reply === null || 'error' in reply ? null : reportOf(reply, request.question, this.citable(''));
+    const reply = 'text' in result.reply ? readBriefReply(result.reply.text, request.question) : null;
+    const report = reply === null || 'error' in reply ? null : reportOf(reply, request.question, this.citable(''));
     return { ...result, report };
   }
 
@@ -155,6 +162,9 @@ function toolsPrompt({ offersTools, rejected }: PromptOptions, steps: number, ha
   const turn = offersTools
     ? `${use} You have ${steps} turns at most, each with up to ${callsPerStepMax} calls.`
     : 'This is your last turn, and you have no tools: answer now.';
-  const again = rejected === null ? '' : ' Your previous reply was not the JSON object described above, or named what the menu lacks.';
+  const again =
+    rejected === null
+      ? ''
+      : ' Your previous reply was not the JSON object described above, or named what the menu lacks.';
   return promptText('tools.md').replace('{{turn}}', turn + again);
 }

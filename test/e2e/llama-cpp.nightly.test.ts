@@ -6,7 +6,6 @@ import { briefReplySchema, readBriefReply, replyFields } from '../../agent/plan/
 import { parsePlaybook } from '../../agent/plan/playbooks/playbook.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
 import { type LlmConfig, parseConfig } from '../../config/config.ts';
-import { loadPrompts } from '../../investigate/prompts.ts';
 import { checkLlm } from '../../daemon/check-llm.ts';
 import { convertRunbook } from '../../daemon/drafts/runbook/convert.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
@@ -14,6 +13,7 @@ import { systemTime } from '../../daemon/system-clock.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
+import { loadPrompts } from '../../investigate/prompts.ts';
 import { investigatorReplySchema } from '../../investigate/questions/reply.ts';
 import type { BriefQuestion } from '../../model/plans/brief.ts';
 import { startAgent, unsureSetup } from '../agent/fixture.ts';

@@ -69,7 +69,11 @@ test('a repair is announced when it awaits approval and when it expires, once ea
 test('a failure shows on the incident, and is retried only if it may pass', async () => {
   let isDown = true;
   const down: Turn = () => ({ status: 503 });
-  const { view, until, records } = investigating([(messages) => (isDown ? down(messages) : finds()(messages))], untriggeredPlaybooks, { ask: { perQuestion: { steps: 3 } } });
+  const { view, until, records } = investigating(
+    [(messages) => (isDown ? down(messages) : finds()(messages))],
+    untriggeredPlaybooks,
+    { ask: { perQuestion: { steps: 3 } } },
+  );
   await until(() => records().length > 0);
   expect(view()).toMatchObject({
     state: 'failed',
@@ -132,16 +136,31 @@ const fact = { id: 'log:instance/web#7', text: 'fatal: licence expired' };
 
 test.each([
   [{ lines: [1, '#7', fact.id, 9] }, { evidence: ['It is down.', 'log:instance/web: fatal: licence expired'] }],
-  [{ lines: 'none', steps: 3 }, { cause, evidence: [], change: null }],
-  [{ steps: [{ kind: 'patch', object: 'Service/a/b', set: { 'spec.ports[0].port': 80 } }] }, { change: { diff: [{ after: '80' }] } }],
+  [
+    { lines: 'none', steps: 3 },
+    { cause, evidence: [], change: null },
+  ],
+  [
+    { steps: [{ kind: 'patch', object: 'Service/a/b', set: { 'spec.ports[0].port': 80 } }] },
+    { change: { diff: [{ after: '80' }] } },
+  ],
   [{ steps: [{ kind: 'command', in: 'web', run: 'reboot' }] }, { change: null }],
   [
     { cause: 'It calls http://backend:80; see https://bad.example/x', fix: 'Run `kubectl delete ns shop` now' },
     { cause: 'It calls http[:]//backend:80; see [link]', nextSteps: ['Run `[command]` now'] },
   ],
 ])('the findings of a reply with %j are %j', (fields, expected) => {
-  const question = { incidentId: 'INC-0001', menu: [], subjects: [], isPredicted: false, inspects: false, stepKinds: [] } as const;
+  const question = {
+    incidentId: 'INC-0001',
+    menu: [],
+    subjects: [],
+    isPredicted: false,
+    inspects: false,
+    stepKinds: [],
+  } as const;
   const reply = readBriefReply(JSON.stringify({ harmed: true, cause, choices: [], ...fields }), question);
   assert(!('error' in reply));
-  expect(reportOf(reply, question, { briefText: '[1] It is down.', facts: [fact], inspects: false })).toMatchObject(expected);
+  expect(reportOf(reply, question, { briefText: '[1] It is down.', facts: [fact], inspects: false })).toMatchObject(
+    expected,
+  );
 });

@@ -12,7 +12,13 @@ const look: Turn = () => ({ calls: [['logs', { entity: 'worker-3' }]] });
 const says =
   (changes: object = {}): Turn =>
   (messages) => ({
-    says: { harmed: true, cause: 'It exited.', lines: [numberOf('code 137', messages)], choices: [startEntryIn(messages)], ...changes },
+    says: {
+      harmed: true,
+      cause: 'It exited.',
+      lines: [numberOf('code 137', messages)],
+      choices: [startEntryIn(messages)],
+      ...changes,
+    },
   });
 const writes = (step: object) => says({ choices: ['STEPS'], steps: [{ purpose: 'Cures it.', ...step }] });
 const unknownEntry = writes({ kind: 'menu', entry: 'M999' });

@@ -14,7 +14,8 @@ import { builtInScenario } from './simulated.ts';
 type Messages = readonly { readonly content?: unknown }[];
 
 /** The entry of the brief's menu that starts the crashed worker. */
-export const startEntryIn = (messages: Messages) => /^(M\d+) (re)?start\b.*worker/m.exec(String(messages[1]?.content))?.[1];
+export const startEntryIn = (messages: Messages) =>
+  /^(M\d+) (re)?start\b.*worker/m.exec(String(messages[1]?.content))?.[1];
 
 /** The number of the first line or fact that holds this text. */
 export function numberOf(text: string, messages: Messages): number {

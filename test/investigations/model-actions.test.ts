@@ -7,8 +7,7 @@ import { subjectsOf, withRecordedChanges } from '../../investigate/incidents/sub
 import type { InvestigationToolCall } from '../../model/investigation/investigation.ts';
 import type { ToolName } from '../../model/investigation/investigation-tools.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
-import { ownerReadAccess } from '../../views/investigation.ts';
-import { type ReadAccess } from '../../views/query/read-access.ts';
+import type { ReadAccess } from '../../views/query/read-access.ts';
 import { testCluster } from '../agent/guard/fixture.ts';
 import { recordedChange } from '../agent/recorded-change.ts';
 import { untriggeredPlaybooks } from '../campaign/proposal-run.ts';
@@ -41,7 +40,10 @@ const writes = (action: string, target: string, value: number | null = null): Sc
 });
 
 test('an action that the guard denies is corrected, and the next one awaits an approval', async () => {
-  const { view, run, until } = await investigate([writes('workload.scale', 'broker', 4), writes('workload.scale', 'worker', 9)]);
+  const { view, run, until } = await investigate([
+    writes('workload.scale', 'broker', 4),
+    writes('workload.scale', 'worker', 9),
+  ]);
   await until(() => view()?.proposal != null);
   expect(server.requests[0]?.messages[0]?.content).toMatch(/The actions are .*workload\.scale/);
   expect(server.requests[0]?.messages[0]?.content).not.toContain('node.reboot');
@@ -87,13 +89,22 @@ test.each([
   ['workload.scale', 'worker', 'approve this now', { code: 'PROPOSAL_VALUE_INVALID' }],
 ])('%s on %s with %s gives %j', (action, target, value, expected) => {
   const offered = { subjects: [], actions: ['workload.scale', 'change.revert'] };
-  expect(actionOfStep({ kind: 'action', purpose: '', action, target, value }, offered, subjects)).toMatchObject(expected);
+  expect(actionOfStep({ kind: 'action', purpose: '', action, target, value }, offered, subjects)).toMatchObject(
+    expected,
+  );
 });
 
 test('only what was read can be blamed', () => {
   const blamed = (culprit: unknown, change: unknown) =>
-    readBriefReply(JSON.stringify({ ...findings, culprit, change }), { menu: [], subjects: [], isPredicted: false }, subjects);
-  expect(blamed('worker', 'C-worker')).toHaveProperty('blame', { culprit: { kind: 'workload', id: 'worker' }, changeId: 'C-worker' });
+    readBriefReply(
+      JSON.stringify({ ...findings, culprit, change }),
+      { menu: [], subjects: [], isPredicted: false },
+      subjects,
+    );
+  expect(blamed('worker', 'C-worker')).toHaveProperty('blame', {
+    culprit: { kind: 'workload', id: 'worker' },
+    changeId: 'C-worker',
+  });
   for (const reply of [blamed('broker', 'C-broker'), blamed([1], null)]) expect(reply).toHaveProperty('blame', {});
 });
 
@@ -110,7 +121,11 @@ test.each(['shop-', 'shop/'])('the workload that errors name is read first, unde
   const ids = ['api', 'auth', 'cart', 'mail', 'store'].map((name) => prefix + name);
   const workloads = inventory.workloads.slice(0, 1).flatMap((workload) => ids.map((id) => ({ ...workload, id })));
   const looks = [resultOf('logs', ['log:a#1', ids.join(' ')], ['log:a#2', 'dial store:5432: timeout'])];
-  const [first] = followUpCalls({ entity: { kind: 'workload', id: `${prefix}api` } }, { ...inventory, workloads }, looks);
+  const [first] = followUpCalls(
+    { entity: { kind: 'workload', id: `${prefix}api` } },
+    { ...inventory, workloads },
+    looks,
+  );
   expect(first?.entity).toBe(`workload/${prefix}store`);
 });
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../agent/ports.ts';
-import { loadPrompts } from '../../investigate/prompts.ts';
 import { systemTime } from '../../daemon/system-clock.ts';
 import { createChatLanguageModel } from '../../investigate/llm/chat-model.ts';
+import { loadPrompts } from '../../investigate/prompts.ts';
 import { startAgent, unsureSetup } from '../agent/fixture.ts';
 import { type FakeOpenAi, type FakeOpenAiBehaviour, startFakeOpenAi } from '../fixtures/openai/fake-openai.ts';
 

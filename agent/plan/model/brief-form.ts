@@ -31,11 +31,17 @@ const echoedCharsMax = 4_000;
  * The one request to the model about an incident, and how its reply is read. Null until there is a diagnosis.
  * @param isRequested whether an operator has run `plan draft`
  */
-export function briefForm(agent: AgentStateForPlanner, context: ProposalContext, isRequested: boolean): DraftForm | null {
+export function briefForm(
+  agent: AgentStateForPlanner,
+  context: ProposalContext,
+  isRequested: boolean,
+): DraftForm | null {
   const { advice: options } = agent.options;
   if (options === null || context.signals.length === 0) return null;
   const offered = offeredStepsOf(context, options, isRequested || options.draft === 'auto');
-  const asked = context.explainsOnly ? explanationRequest(context, options, offered) : briefRequest(agent, context, options, offered);
+  const asked = context.explainsOnly
+    ? explanationRequest(context, options, offered)
+    : briefRequest(agent, context, options, offered);
   if (asked === null) return null;
   const { question } = asked;
   const request = { ...asked, timeoutMs: timeoutMsOf(options, question) };
@@ -48,7 +54,8 @@ export function briefForm(agent: AgentStateForPlanner, context: ProposalContext,
       // A correction would keep the rules waiting past the deadline, so an invalid reply leaves them in charge.
       if ('error' in reply) return proposalRefusal('DRAFT_INVALID', statement('draft-reply-invalid', reply));
       const { advice, blame, fallback, steps } = reply;
-      const written = steps.length === 0 ? null : resolveSteps({ reply, question, subjects, offered, context: present });
+      const written =
+        steps.length === 0 ? null : resolveSteps({ reply, question, subjects, offered, context: present });
       if (isFollowed) return { advice, blame, fallback, repair: written };
       const [first] = actionsChosenIn(advice);
       return { advice: null, blame, fallback: [], repair: first ? repairOfChoice(first) : written };
@@ -89,20 +96,32 @@ function briefRequest(
     incidentId: incident.id,
     menu: menu
       .filter(({ id }) => brief.menu.some((shown) => shown.id === id))
-      .map(({ id, action, target, value, does, params }) => ({ id, action, target, value, does, ...(params && { params }) })),
+      .map(({ id, action, target, value, does, params }) => ({
+        id,
+        action,
+        target,
+        value,
+        does,
+        ...(params && { params }),
+      })),
     subjects: [...new Map(subjects.map((entity) => [entityKey(entity), entity])).values()],
     isPredicted: isPredicted(situation.moveScope?.signals ?? []),
     inspects: mayInspect,
     ...(options.investigate && { tools: 'beside-brief' as const }),
     ...offered,
   };
-  const mayObject = options.plans === true && brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
+  const mayObject =
+    options.plans === true && brief.menu.some(({ verdict, target }) => verdict === 'auto' && target !== null);
   const request = requestOf(options, question, { user: brief.text, shorterUsers: brief.shorter }, mayObject);
   return options.writesRepairs ? followedBy(request, earlierStepsOf(agent.knowledge, incident)) : request;
 }
 
 /** No engine reports anything from which a brief could be written, so the investigator reads ahead with the tools. */
-function explanationRequest({ incident }: ProposalContext, options: LlmOptions, { stepKinds = [] }: OfferedSteps): ModelRequest {
+function explanationRequest(
+  { incident }: ProposalContext,
+  options: LlmOptions,
+  { stepKinds = [] }: OfferedSteps,
+): ModelRequest {
   const question = { incidentId: incident.id, menu: [], subjects: [], isPredicted: false, inspects: false };
   return requestOf(options, { ...question, stepKinds, tools: 'without-brief' }, explanationText);
 }
@@ -113,8 +132,15 @@ function timeoutMsOf(options: LlmOptions, { stepKinds }: BriefQuestion): number 
   return Math.max(planTimeoutMsOf(options), (stepKinds && budget?.timeMs) ?? 0);
 }
 
-function followedBy<Request extends Pick<LanguageModelRequest, 'user' | 'shorterUsers'>>(request: Request, text: string): Request {
-  return { ...request, user: request.user + text, shorterUsers: request.shorterUsers?.map((user) => user + text) ?? [] };
+function followedBy<Request extends Pick<LanguageModelRequest, 'user' | 'shorterUsers'>>(
+  request: Request,
+  text: string,
+): Request {
+  return {
+    ...request,
+    user: request.user + text,
+    shorterUsers: request.shorterUsers?.map((user) => user + text) ?? [],
+  };
 }
 
 function correctionOf({ message }: DraftRefusal, reply: string): string {

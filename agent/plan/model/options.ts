@@ -38,7 +38,10 @@ export interface LlmOptions {
 }
 
 /** A system prompt with the configured language filled in. */
-export function systemPromptOf({ prompts, language }: Pick<LlmOptions, 'prompts' | 'language'>, name: keyof LlmSystemPrompts): string {
+export function systemPromptOf(
+  { prompts, language }: Pick<LlmOptions, 'prompts' | 'language'>,
+  name: keyof LlmSystemPrompts,
+): string {
   return prompts[name].replaceAll('{{language}}', llmLanguageNames[language]);
 }
 

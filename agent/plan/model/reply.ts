@@ -49,7 +49,11 @@ export function briefReplySchema(
     choices: { type: 'array', items: oneOf(only.includes('steps') ? [...ids, stepsId] : ids), maxItems: choicesMax },
     harmful: { type: 'array', items: strictObject({ why: sentence, entry: oneOf(ids) }), maxItems: listMax },
     risk: sentence,
-    values: { type: 'array', items: strictObject({ name: text, value: text, entry: oneOf(idsWithParams) }), maxItems: valuesMax },
+    values: {
+      type: 'array',
+      items: strictObject({ name: text, value: text, entry: oneOf(idsWithParams) }),
+      maxItems: valuesMax,
+    },
     fix: sentence,
   };
   return strictObject(Object.fromEntries(Object.entries(fields).filter(([name]) => only.includes(name))));
@@ -136,7 +140,8 @@ export function readBriefReply(
   const stepsAt = steps.length === 0 ? listedIds.length : placeOfSteps(listedIds, steps);
   const chosen = choicesOf(listedIds.slice(0, stepsAt));
   const passive = { action: harmed || steps.length > 0 ? 'hand-over' : 'wait', target: null, value: null } as const;
-  const choices = chosen.length === 0 || (steps.length > 0 && chosen.every(({ target }) => target)) ? [...chosen, passive] : chosen;
+  const choices =
+    chosen.length === 0 || (steps.length > 0 && chosen.every(({ target }) => target)) ? [...chosen, passive] : chosen;
   const culprit = entityNamed(parsed.data.culprit ?? '', [...question.subjects, ...(read?.entities ?? [])]);
   const changeId = read?.changeIds.find((id) => id === parsed.data.change);
   return {

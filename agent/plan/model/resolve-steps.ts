@@ -81,7 +81,11 @@ export function resolveSteps(scope: StepScope): ModelRepair | Proposal | DraftRe
   return { steps, isReading, mayLose: displayable(mayLose), cause: displayable(cause) };
 }
 
-function resolveStep(step: ReplyStep, earlier: readonly ResolvedStep[], { reply, question, subjects, context }: StepScope): ResolvedStep | Pick<Proposal, 'patch' | 'undo'> | ProposalRefusal {
+function resolveStep(
+  step: ReplyStep,
+  earlier: readonly ResolvedStep[],
+  { reply, question, subjects, context }: StepScope,
+): ResolvedStep | Pick<Proposal, 'patch' | 'undo'> | ProposalRefusal {
   if (step.kind === 'unreadable')
     return invalid(templated(phrase('these fields are missing or have the wrong type: {0}'), step.fields));
   const kinds = question.stepKinds ?? [];
@@ -121,7 +125,11 @@ function resolveStep(step: ReplyStep, earlier: readonly ResolvedStep[], { reply,
   const { user, run: script } = step;
   const isReading = step.kind === 'read';
   const followsStart = earlier.some((one) => starts(one, target, context));
-  return { kind: 'written', purpose, request: { kind: 'command', target, container, user, script, isReading, followsStart } };
+  return {
+    kind: 'written',
+    purpose,
+    request: { kind: 'command', target, container, user, script, isReading, followsStart },
+  };
 }
 
 const workloadIdOf = ({ kind, id }: EntityRef, { topology }: ProposalContext): string =>

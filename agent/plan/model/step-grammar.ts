@@ -43,7 +43,9 @@ const assignments = z.union([
   z.array(z.string()),
   z
     .record(z.string(), z.json())
-    .transform((fields) => Object.entries(fields).map(([field, to]) => `${field}=${typeof to === 'string' ? to : JSON.stringify(to)}`)),
+    .transform((fields) =>
+      Object.entries(fields).map(([field, to]) => `${field}=${typeof to === 'string' ? to : JSON.stringify(to)}`),
+    ),
 ]);
 
 const stepShape = z.discriminatedUnion('kind', [
@@ -58,7 +60,13 @@ const stepShape = z.discriminatedUnion('kind', [
     new: z.string(),
     restart: z.boolean(),
   }),
-  z.object({ kind: z.literal('action'), purpose, action: z.string(), target: z.string(), value: value.nullable().default(null) }),
+  z.object({
+    kind: z.literal('action'),
+    purpose,
+    action: z.string(),
+    target: z.string(),
+    value: value.nullable().default(null),
+  }),
   z.object({ kind: z.literal('patch'), purpose, object: z.string(), set: assignments }),
 ]);
 

@@ -24,7 +24,8 @@ export function offeredStepsOf(context: ProposalContext, options: LlmOptions, ma
   const mayNameActions = investigate && mayPropose && guard.policy.modelMoves && effectiveMode(guard) !== 'observe';
   const actions = mayNameActions ? actionsForModel(context) : [];
   // A patch that may not be applied is still the clearest way to show a fix.
-  const showsPatch = investigate === 'always' && monitor.integrations.some(({ name, kind = name }) => kind === 'kubernetes');
+  const showsPatch =
+    investigate === 'always' && monitor.integrations.some(({ name, kind = name }) => kind === 'kubernetes');
   const kinds: StepKind[] = [
     ...(plans && writesRepairs && mayPropose ? writtenKinds : []),
     ...(actions.length > 0 ? (['action'] as const) : []),

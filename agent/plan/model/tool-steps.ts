@@ -22,11 +22,17 @@ export function actionOfStep(
   read: DraftSubjects | undefined,
 ): ProposedStep | { readonly undo: string } | ProposalRefusal {
   if (!actions.includes(action))
-    return proposalRefusal('STEP_NOT_OFFERED', templated(phrase('the model may use only these actions: {0}'), actions.join(', ')));
+    return proposalRefusal(
+      'STEP_NOT_OFFERED',
+      templated(phrase('the model may use only these actions: {0}'), actions.join(', ')),
+    );
   if (action === 'change.revert')
     return read?.changeIds.includes(name)
       ? { undo: name }
-      : proposalRefusal('OBJECT_NOT_READ', templated(phrase('an undo needs the id of a change that the model has read')));
+      : proposalRefusal(
+          'OBJECT_NOT_READ',
+          templated(phrase('an undo needs the id of a change that the model has read')),
+        );
   const target = entityNamed(name, [...subjects, ...(read?.entities ?? [])]);
   if (target === undefined) {
     const why = phrase('a target must be the KIND/ID of something that the model has read within its scope');

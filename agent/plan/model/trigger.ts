@@ -49,12 +49,17 @@ export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs:
   for (const [group, incidents] of groups) {
     const leader = group === null ? undefined : leaderOf(agent, incidents);
     for (const incident of incidents.filter((one) => one !== leader))
-      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null, isWriting: false });
+      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, {
+        current: null,
+        ledBy: leader?.id ?? null,
+        isWriting: false,
+      });
     if (leader === undefined) continue;
     advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
     const { turns } = incidentPlanningOf(agent.planner, leader.id);
     const mayWrite = options.writesRepairs === true && options.draft === 'auto';
-    turns.isWriting = mayWrite && (turns.current?.holdsRules === true || (turns.isWriting && isAnswering(agent, leader)));
+    turns.isWriting =
+      mayWrite && (turns.current?.holdsRules === true || (turns.isWriting && isAnswering(agent, leader)));
   }
 }
 

@@ -157,7 +157,9 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
   if (dryRun) return resultOf(agent, unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
   const { knowledge, proposals } = agent;
   const open = openBeside(agent, unnumbered);
-  const same = open.find(({ plan }) => actionsTextOf(plan) === actionsTextOf(unnumbered) && isSameProposer(plan, unnumbered));
+  const same = open.find(
+    ({ plan }) => actionsTextOf(plan) === actionsTextOf(unnumbered) && isSameProposer(plan, unnumbered),
+  );
   const closed = whyClosedToProposals(agent, unnumbered.incidentId, nowMs);
   // If the same proposal is already open, return it. This makes retries safe after a restart, which loses idempotency
   // keys.

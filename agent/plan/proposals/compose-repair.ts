@@ -1,7 +1,12 @@
+import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, PlanStep, Proposer } from '../../../model/plan.ts';
 import type { MenuChoice } from '../../../model/plans/brief.ts';
-import { type WrittenActionSpec, type WrittenClaims, writtenCommandTimeoutMs } from '../../../model/plans/written-repair.ts';
+import {
+  type WrittenActionSpec,
+  type WrittenClaims,
+  writtenCommandTimeoutMs,
+} from '../../../model/plans/written-repair.ts';
 import { templated } from '../../../model/statement.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { inverseActionOf } from '../../guard/inverse-action.ts';
@@ -60,11 +65,23 @@ export function composeRepair(
   if (previewed.length === 0) return composeProposalPlan(context, candidates, { ...proposer, reason: null });
   const { isReading, mayLose, cause } = repair;
   const written: WrittenClaims = { kind: isReading ? 'reading' : 'repair', purposes, mayLose, cause };
-  const base = composeProposalPlan(context, candidates, { ...proposer, reason: null, written }, isReading ? [] : undefined);
+  const base = composeProposalPlan(
+    context,
+    candidates,
+    { ...proposer, reason: null, written },
+    isReading ? [] : undefined,
+  );
   const verification = { ...base.verification, withinMs: judgedWithinMs, ...(isReading && { afterMs: 0 }) };
-  const rehearsal = { status: 'none', why: templated(phrase('the twin cannot run what the model has written')) } as const;
+  const rehearsal = {
+    status: 'none',
+    why: templated(phrase('the twin cannot run what the model has written')),
+  } as const;
   // A person approves each run, so the next attempt need not wait for a pause to end.
-  return finalizePlan({ ...base, verification, rehearsal, cooldownMs: 0, backOffMs: 0 }, base.decisionId, base.revision);
+  return finalizePlan(
+    { ...base, verification, rehearsal, cooldownMs: 0, backOffMs: 0 },
+    base.decisionId,
+    base.revision,
+  );
 }
 
 function stepOfAction(action: WrittenActionSpec, { topology }: ProposalContext): PlanStep {
@@ -88,7 +105,8 @@ function stepsOfChoice(
   const candidate = candidateOf(offer, { ...situation, last: null });
   const why = isExempt ? null : whyRefused(candidate, situation);
   // The guard judges the whole plan later, and tells a denial from a wait.
-  if (why !== null && why !== lastingDenialOf(candidate)) return proposalRefusal('DRAFT_DENIED', why);
+  if (why !== null && canonicalJson(why) !== canonicalJson(lastingDenialOf(candidate)))
+    return proposalRefusal('DRAFT_DENIED', why);
   const { steps, checks } = offer.draft;
   return checks.length === 0 ? steps : steps.map((step) => ({ ...step, checks }));
 }

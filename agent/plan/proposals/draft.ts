@@ -130,7 +130,12 @@ function offerFallback(step: Step, draft: PendingLlmDraft, { answer, reading }: 
   return true;
 }
 
-function keep({ agent, nowMs }: Step, draft: PendingLlmDraft, reply: ReceivedReply, decisionId: DecisionId | null): void {
+function keep(
+  { agent, nowMs }: Step,
+  draft: PendingLlmDraft,
+  reply: ReceivedReply,
+  decisionId: DecisionId | null,
+): void {
   if (!reply.reading?.advice) return;
   const kept = { answer: withoutTokens(reply.answer), reading: reply.reading, atMs: nowMs, offeredAtMs: nowMs };
   const again = { ...draft, caller: null, checking: null };
@@ -160,7 +165,12 @@ export function applyDraftDryRuns(agent: AgentStateForProposals, log: StepLog, n
 }
 
 /** The steps have a verdict in the journal, which whoever asked for them is told. */
-function finish(step: Step, draft: PendingLlmDraft, checking: Checking, result: CommandResult<Statement> & { ok: true }): void {
+function finish(
+  step: Step,
+  draft: PendingLlmDraft,
+  checking: Checking,
+  result: CommandResult<Statement> & { ok: true },
+): void {
   const { decisionId = null, steps = [] } = result.proposed ?? {};
   const patch = 'patch' in checking.repair ? checking.repair.patch : undefined;
   const names = patch ? [objectPathOf(patch.object)] : steps.map(({ action }) => action);
@@ -187,7 +197,8 @@ function applyReply(step: Step, draft: PendingLlmDraft, answer: LanguageModelRes
   const context = contextOf(step, draft);
   const read = isProposalRefusal(context) ? context : draft.form.read(answer, context);
   if (isProposalRefusal(read)) refuse(step, draft, { answer }, { ...read, isFinal: true });
-  else if (read.repair !== null && actionsChosenIn(read.advice).length === 0) takeSteps(step, draft, { answer, reading: read });
+  else if (read.repair !== null && actionsChosenIn(read.advice).length === 0)
+    takeSteps(step, draft, { answer, reading: read });
   else applyAdvice(step, draft, { answer, reading: read });
 }
 
@@ -265,7 +276,9 @@ function submit(
   if (patch !== undefined)
     return submitPatchProposal(agent, log, { ...repair, patch, incidentId, proposer, dryRun, caller }, nowMs);
   const plan =
-    undo === undefined ? compileProposal(context, repair, proposer) : compileUndo(context, { ...repair, undo }, proposer);
+    undo === undefined
+      ? compileProposal(context, repair, proposer)
+      : compileUndo(context, { ...repair, undo }, proposer);
   return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
 }
 
@@ -301,7 +314,11 @@ function refuse(step: Step, draft: PendingLlmDraft, reply: ReceivedReply, refusa
   const hint = statement('see-moves', { incident: incidentId });
   note(step, draft, reply, { result: 'invalid', why, ...(reply.reading && { refusedBy: code }) });
   if (!isFinal && attempt < attemptsMax) {
-    ask(step, { ...draft, attempt: attempt + 1, form: form.corrected(refusal, reply.answer.ok ? reply.answer.reply : '') });
+    ask(step, {
+      ...draft,
+      attempt: attempt + 1,
+      form: form.corrected(refusal, reply.answer.ok ? reply.answer.reply : ''),
+    });
     return;
   }
   const gaveUp = statement('draft-gave-up', { attempts: attempt, why });

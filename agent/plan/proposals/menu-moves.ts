@@ -35,8 +35,7 @@ export function movesOfMenu(
 ): CandidateActionOffer[] {
   const { entries, workloadIds } = incidentMenuOf(agent, context);
   const ordered = entries.toSorted(byNearnessIn(context));
-  const steps = ordered
-    .flatMap((entry) => proposableStepsOf(agent, context, entry));
+  const steps = ordered.flatMap((entry) => proposableStepsOf(agent, context, entry));
   const moves = [
     ...Map.groupBy(steps, ({ step: { action } }) => `${action.name} ${entityKey(action.target)}`).values(),
   ];

@@ -11,7 +11,8 @@ export function writtenTextOf(plan: Plan): string {
   if (plan.proposal?.written === undefined) return actionsTextOf(plan);
   return canonicalJson(
     plan.steps.map(({ action }) => {
-      if (action.name === 'command.run') return [action.target, action.params.command.script, action.params.command.user];
+      if (action.name === 'command.run')
+        return [action.target, action.params.command.script, action.params.command.user];
       if (action.name !== 'setting.change') return action;
       return [action.target, action.params.setting.edit, action.params.setting.applies];
     }),

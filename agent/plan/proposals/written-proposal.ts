@@ -96,13 +96,18 @@ function submitPreviewed(
 }
 
 /** The model is told of every refused step at once, since each correction costs a request. */
-function actionsOf(repair: ModelRepair, previews: readonly WrittenStepPreview[]): WrittenActionSpec[] | ProposalRefusal {
+function actionsOf(
+  repair: ModelRepair,
+  previews: readonly WrittenStepPreview[],
+): WrittenActionSpec[] | ProposalRefusal {
   const written = repair.steps.flatMap((step, index) => (step.kind === 'written' ? { index, ...step.request } : []));
   const results = written.flatMap(({ index, target }, at): (WrittenActionSpec | ProposalRefusal)[] => {
     const preview = previews[at];
     if (preview === undefined) return [];
     // The integration has answered with its own id for the target.
-    return [preview.ok ? { ...preview.action, target } : refusalOfStep(index, proposalRefusal(preview.code, preview.why))];
+    return [
+      preview.ok ? { ...preview.action, target } : refusalOfStep(index, proposalRefusal(preview.code, preview.why)),
+    ];
   });
   const refusals = results.filter(isProposalRefusal);
   if (refusals[0] === undefined) return results.filter((result) => 'name' in result);
@@ -121,7 +126,10 @@ function whyFutile({ agent, incident }: ProposalContext, plan: Plan): ProposalRe
   );
   return tried === undefined || isReadingPlan(plan)
     ? null
-    : proposalRefusal('DRAFT_DENIED', templated(phrase('the same steps have run as {0}, and the fault lasts'), tried.id));
+    : proposalRefusal(
+        'DRAFT_DENIED',
+        templated(phrase('the same steps have run as {0}, and the fault lasts'), tried.id),
+      );
 }
 
 /** A denial that will pass makes the repair wait, and one that other steps could avoid goes back to the model. */

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs';
 import { assert, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { patchOfStep } from '../../../agent/plan/model/tool-steps.ts';
-import { subjectsOf } from '../../../investigate/incidents/subjects.ts';
-import { ownerReadAccess } from '../../../views/investigation.ts';
-import { testCluster } from '../../agent/guard/fixture.ts';
 import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
 import { judgePatch } from '../../../engines/kubernetes/patch/allowed-fields.ts';
 import { withFields } from '../../../engines/kubernetes/patch/set-fields.ts';
+import { subjectsOf } from '../../../investigate/incidents/subjects.ts';
 import type { ToolFact } from '../../../model/investigation/investigation.ts';
+import { ownerReadAccess } from '../../../views/investigation.ts';
+import { testCluster } from '../../agent/guard/fixture.ts';
 import { snapshotOfRecording } from './recorded.ts';
 
 const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf8');

@@ -38,7 +38,9 @@ describe('a written repair', () => {
     expect([ran(), requests.length]).toEqual([[cure], 1]);
     expect(offers(watched)).toMatchObject([
       {
-        plan: { proposal: { written: { kind: 'repair', purposes: ['Removes the stale lock.'], mayLose: 'One upload.' } } },
+        plan: {
+          proposal: { written: { kind: 'repair', purposes: ['Removes the stale lock.'], mayLose: 'One upload.' } },
+        },
         outcome: { result: 'succeeded', verifiedBy: 'work' },
       },
     ]);
@@ -65,7 +67,8 @@ describe('a written repair', () => {
     const { plan } = offers(playStaleLock([writes(command(cure))], nobodyAnswers, 120).watched)[0]!;
     const { proposal } = plan;
     const hashWith = (claims: object) =>
-      finalizePlan({ ...plan, proposal: { ...proposal!, written: { ...proposal!.written!, ...claims } } }, 'D-1', 1).planHash;
+      finalizePlan({ ...plan, proposal: { ...proposal!, written: { ...proposal!.written!, ...claims } } }, 'D-1', 1)
+        .planHash;
     expect(hashWith({})).toBe(plan.planHash);
     expect([hashWith({ mayLose: 'Rows.' }), hashWith({ purposes: ['Looks.'] })]).not.toContain(plan.planHash);
   });
@@ -84,14 +87,21 @@ describe('a written repair', () => {
   });
 
   test('that fails stops there, and its output returns to the model at once', () => {
-    const { watched, requests, ran } = playStaleLock([writes(command('unlock'), command('sync')), writes(command(cure))]);
+    const { watched, requests, ran } = playStaleLock([
+      writes(command('unlock'), command('sync')),
+      writes(command(cure)),
+    ]);
     expect(ran()).toEqual(['unlock', cure]);
     expect(requests[1]?.user).toMatch(/Result: ERROR.*\| sh: unlock: not found.*sync\nIt was not run/s);
     expect(requests[1]!.atMs - offers(watched)[0]!.outcome!.atMs).toBeLessThanOrEqual(9_000);
   });
 
   test('that does not help is not offered again', () => {
-    const { watched, requests, ran } = playStaleLock([writes(command('sync')), writes(command('sync')), writes(command(cure))], {}, 600);
+    const { watched, requests, ran } = playStaleLock(
+      [writes(command('sync')), writes(command('sync')), writes(command(cure))],
+      {},
+      600,
+    );
     expect(offers(watched).map(({ outcome }) => outcome?.result)).toEqual(['failed', 'succeeded']);
     expect(ran()).toEqual(['sync', cure]);
     expect(requests[2]?.user).toContain('the same steps have run');
