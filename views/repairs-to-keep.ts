@@ -33,7 +33,7 @@ export function repairsToKeep(knowledge: Knowledge): { readonly repairs: readonl
       {
         incidentId: id,
         decisionId: decision.id,
-        cause: renderStatement(proposal?.reason ?? causeTitle ?? title),
+        cause: proposal?.written?.cause || renderStatement(causeTitle ?? title),
         steps,
         purposes: proposal?.written?.purposes ?? [],
         mayLose: proposal?.written?.mayLose ?? '',

@@ -70,6 +70,11 @@ function repairStepOf(action: ActionSpec): RepairStep | null {
     : { ...place, file: edit.path, before: edit.before, after: edit.after, restarts: applies !== 'nothing' };
 }
 
+/** The cause that the model named for a repair that it wrote. */
+export function writtenCauseOf({ proposal }: Plan): Statement | null {
+  return proposal?.written?.cause ? verbatimStatement(proposal.written.cause) : null;
+}
+
 export const stepTextsOf = ({ steps }: Plan): string[] =>
   steps.map(({ action }) => {
     const step = isWrittenAction(action.name) && repairStepOf(action);
@@ -101,7 +106,7 @@ export function cureOf(knowledge: Knowledge, incidentId: IncidentId, allKept = k
   if (plan !== undefined)
     return {
       ...known,
-      cause: (isWritten && plan.proposal?.reason) || known.cause,
+      cause: writtenCauseOf(plan) ?? known.cause,
       steps: stepTextsOf(plan),
       by: isWritten ? 'written' : 'action',
       targets: plan.steps.map(({ action }) => action.target),

@@ -6,7 +6,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../model/statement.ts';
-import { type Cure, cureOf, curesBefore, stepTextsOf } from './cures.ts';
+import { type Cure, cureOf, curesBefore, stepTextsOf, writtenCauseOf } from './cures.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { adviceOf } from './model-advice.ts';
 
@@ -29,7 +29,7 @@ export function earlierCureOf(
   if (offer === undefined || !isWrittenPlan(offer))
     return cures.find(({ incidentId }) => resembles(knowledge, incidentId, incident)) ?? null;
   // Different faults of one service often look alike from outside. What the model says and writes tells them apart.
-  const now = wordsOf({ cause: offer.proposal?.reason ?? null, steps: stepTextsOf(offer) });
+  const now = wordsOf({ cause: writtenCauseOf(offer), steps: stepTextsOf(offer) });
   const scored = cures.map((cure) => ({ cure, score: sharedShare(now, wordsOf(cure)) }));
   return scored.filter(({ score }) => score >= sharedWordsMin).sort((a, b) => b.score - a.score)[0]?.cure ?? null;
 }

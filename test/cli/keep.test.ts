@@ -12,7 +12,7 @@ import { fakeAgent } from '../api/fixture.ts';
 import { startMs } from '../views/records.ts';
 import { kilnWith } from './review-fixture.ts';
 
-const [instance, workload] = ['shop-kiln-1', 'shop/kiln'];
+const [instance, workload] = ['shop-kiln-1', 'shop-kiln'];
 const run = (script: string) => commandIn(instance, { script, container: instance });
 const restart: ActionSpec = { name: 'instance.restart', target: { kind: 'instance', id: instance }, params: { graceMs: 1 } };
 const original = 'kilnctl resume shelf-7';
@@ -158,7 +158,7 @@ test.each([
   ['exec: [a], steps: [{ workload: w, exec: [b] }]', 'cannot go with steps'],
   ['steps: [{ workload: w, exec: [b, { param: p }] }]', 'is not declared'],
   ['params: { p: { any: name } }, steps: [{ workload: w, exec: [sh, -c, { param: p }] }]', 'cannot be a program'],
-  ['steps: [{ workload: w }]', 'needs workload'],
+  ['steps: [{ workload: w }]', 'steps[0].exec is missing'],
 ])('a repair with %s is refused', (fields, message) => {
   expect(parseCommands(`repairs: [{ name: r, workload: w, purpose: P., ${fields} }]`, 'commands.yaml')).toMatchObject({
     problems: [{ message: expect.stringContaining(message) }],

@@ -38,7 +38,7 @@ import {
   wasNotScaledDown,
 } from './saturation.ts';
 import {
-  dependenciesAreUp,
+  dependenciesAreUp, otherDependenciesAreUp,
   dependenciesAreWell,
   harmIsConfirmed,
   hasNotFailed,
@@ -217,7 +217,7 @@ const acceptedRepair: Row = {
     'no-failed-return': noReturnHasFailed,
     'no-migration': isNotMigrating,
     'no-long-task': interruptsNoLongTask,
-    dependencies: dependenciesAreUp,
+    dependencies: otherDependenciesAreUp,
   },
   answers: checksOfChange,
 };

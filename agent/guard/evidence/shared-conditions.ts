@@ -119,12 +119,17 @@ export const dependenciesAreWell = ofEachWorkload((id, given) => judgeDependenci
  */
 export const dependenciesAreUp = ofEachWorkload((id, given) => judgeDependencies(id, given, isSilentAndUnchecked));
 
+/** The steps of an accepted repair may mend a dependency and then its caller, so a workload that it changes may be failing. */
+export const otherDependenciesAreUp = ofEachWorkload((id, given) =>
+  judgeDependencies(id, given, isSilentAndUnchecked, given.workloadIds),
+);
+
 const isSilentAndUnchecked = (given: EvidenceCase, id: string): boolean =>
   isUnreachedByExporter(given, id) && !given.topology.instancesOfWorkload.get(id)?.every(({ ready }) => ready === true);
 
 type SilenceTest = (given: EvidenceCase, workloadId: string) => boolean;
 
-function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTest): ConditionResult {
+function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTest, mendedIds: readonly string[] = [id]): ConditionResult {
   const reached = withAllCallees(given.topology, [id]);
   const recalled = given.journal
     .kept()
@@ -137,7 +142,7 @@ function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTes
   );
   if (lost) return unmet(phrase('it depended on {0}, which is gone'), lost.calleeId);
   // Both must log it. Any user may get text into one log, and a caller that hangs with a lock logs nothing.
-  const ofCallees = [...reached].flatMap((callee) => (callee === id ? [] : storeFaultsLoggedBy(callee, given)));
+  const ofCallees = [...reached].flatMap((callee) => (mendedIds.includes(callee) ? [] : storeFaultsLoggedBy(callee, given)));
   const suffered = storeFaultsLoggedBy(id, given).find(
     (rule) => rule.role !== 'explanation' && ofCallees.includes(rule),
   );
@@ -145,7 +150,7 @@ function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTes
   const [faulty] = faultyDependencies(given.topology, [id], {
     signals: given.signals,
     measure: (needed) => faultOfDependency(needed, given, isSilent),
-  });
+  }).filter((dependency) => !mendedIds.includes(dependency.id));
   return faulty === undefined
     ? met(phrase('no dependency of {0} is down, failing or slow ({1} known)'), id, reached.size - 1)
     : unmet(phrase('it depends on {0}: {1}'), faulty.id, faulty.measured ?? faulty.signal?.explanation ?? '');

@@ -23,6 +23,7 @@ import { isProposalRefusal } from '../proposals/refusal.ts';
 import type { AgentStateForProposals } from '../proposals/scope.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { ownAttemptsOf, type Situation, situationOf } from '../situation.ts';
+import { submitKeptSteps } from './kept-steps.ts';
 import { evidenceKindOf } from './evidence.ts';
 import { type CustomActionDefinition, type CustomValues } from '../../../model/actions/custom-action.ts';
 import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
@@ -151,6 +152,7 @@ export function repeatProposals(
     recalledAtMs.set(id, nowMs);
     const situation = situationOf(agent, incident, nowMs);
     if (situation === null || !wantsProposal(situation)) continue;
+    if (submitKeptSteps(agent, log, situation)) continue;
     // A written repair names one table or file. The model reads it in the brief, and writes it again with the present names.
     const proposed = precedentsOf(situation).flatMap(({ original }) =>
       isByHand(original) || isWrittenPlan(original.plan) ? [] : original,

@@ -1,7 +1,6 @@
 import type { ActionSpec } from '../../../model/actions.ts';
 import type { Outcome } from '../../../model/outcome.ts';
 import type { AgentRecord } from '../../../model/record.ts';
-import { verbatimStatement } from '../../../model/statement.ts';
 import { hourMs } from '../../../model/time.ts';
 import { action, incident, outcome, plan, startMs } from '../../views/records.ts';
 
@@ -16,7 +15,7 @@ export function offered(number: number, actions: readonly ActionSpec[], details:
   const { cause = 'Shelf 7 is paused.', mayLose = '' } = details;
   const [incidentId, decisionId, atMs] = [`INC-000${number}`, `D-${number}`, startMs + (number - 1) * hourMs] as const;
   const written = { kind: 'repair', purposes: actions.map(() => 'It resumes the work.'), mayLose, cause } as const;
-  const proposal = { source: 'model', by: null, reason: verbatimStatement(cause), steps: [], clears: [], written } as const;
+  const proposal = { source: 'model', by: null, reason: null, steps: [], clears: [], written } as const;
   const steps = actions.map((one, index) => ({ ...plan.steps[0]!, id: `step-${index + 1}`, action: one }));
   return [
     { ...incident, id: incidentId, atMs, openedAtMs: atMs, decisionIds: [decisionId] },

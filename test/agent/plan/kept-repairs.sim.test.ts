@@ -8,11 +8,13 @@ import { noCommands } from '../../../config/commands/schema.ts';
 import { rulesOfRepair } from '../../../config/commands/unattended.ts';
 import { exactEntryOf } from '../../../daemon/drafts/kept/exact-entry.ts';
 import type { RepairStep } from '../../../model/actions/repair-steps.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { presetPolicy } from '../../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../../fixtures/task-stack/watch.ts';
 import { watchWithCommands } from '../../night/commands.ts';
 import { World } from '../../night/world.ts';
 import { entriesOf, type Reply, startWithModel } from './model/fixture.ts';
+import { writtenEngine } from './model/written-engine.ts';
 
 const unlock = { workload: 'db', exec: ['unlock'] };
 const wake = { workload: 'worker', exec: ['wake'] };
@@ -28,6 +30,7 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
   const setup: StackSetup = {
     actions: declaredActionsOf({}, { ...noCommands, repairs: [entry] }),
     policy: presetPolicy(autonomousPreset, stringify({ rules: rulesOfRepair(entry.name, true, entry.steps) })),
+    extendsEngine: writtenEngine().extendsEngine,
     refuses(spec) {
       if (spec.name === refused) return 'it failed';
       world.carryOut(spec);
@@ -65,7 +68,8 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
 test('two commands in two workloads run alone as one plan, and the brief quotes the cure by hand', () => {
   const night = afterKeeping([unlock, wake], [{ choices: [kept] }]);
   night.lockFor(300);
-  expect([night.actions, night.offers()]).toEqual([both, []]);
+  const asking = night.offers().map(({ verdict }) => verdict?.checks.flatMap(({ ok, why }) => (ok ? [] : renderStatement(why))));
+  expect([night.actions, asking]).toEqual([both, []]);
   expect(night.world.watched.summary().outcomes.at(-1)).toBe('succeeded');
   const request = night.requests.at(-1)!;
   expect(entriesOf(request).filter((entry) => entry.includes('custom.'))).toEqual([kept]);
@@ -77,7 +81,8 @@ test('it stops at its first failed step', () => {
   const night = afterKeeping([unlock, wake], [{ choices: [kept] }], 'custom.repair-inc-0001');
   night.lockFor(300);
   expect(night.actions).toEqual([]);
-  expect(night.world.watched.summary().outcomes).not.toEqual([]);
+  const decisions = night.latest().decisionIds.map((id) => night.knowledge.decisions.get(id)!);
+  expect(decisions.flatMap(({ actions }) => [...actions.values()])[0]).toMatchObject({ state: 'refused' });
 });
 
 test('a success does not let it run in a later fault that looks alike, for which the model does not choose it', () => {
@@ -98,6 +103,21 @@ test('with a restart among its steps, it is one offer that asks', () => {
   expect(new Set(night.offers()[0]?.plan.steps.map(({ action }) => action.name))).toEqual(
     new Set(['custom.repair-inc-0001', 'instance.restart']),
   );
+});
+
+test('a command in a caller alone asks while its dependency is failing', () => {
+  const night = afterKeeping([wake], [{ choices: ['custom worker custom.repair-inc-0001'] }]);
+  night.lockFor(200);
+  expect([night.actions, night.offers().length]).toEqual([[], 1]);
+});
+
+test('without a model, a kept setting is offered as a written repair, which asks', () => {
+  const night = afterKeeping([{ workload: 'worker', variable: 'POOL', value: '9' }], null);
+  night.lockFor(200);
+  expect(night.offers().map(({ plan }) => plan.steps[0]?.action)).toMatchObject([
+    { name: 'setting.change', params: { setting: { edit: { name: 'POOL', value: '9' } } } },
+  ]);
+  expect(earlierCureOf(night.knowledge, night.latest())?.incidentId).toBe('INC-0001');
 });
 
 test('without a model, it is offered for the same symptoms, with its incident', () => {

@@ -1,0 +1,66 @@
+import { fitsMenu, isCommandStep, type RepairStep, scriptOf } from '../../../model/actions/repair-steps.ts';
+import { idNamed } from '../../../model/cluster/entity-alias.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { resembles } from '../../knowledge/earlier-cure.ts';
+import type { Topology } from '../../monitor/topology.ts';
+import type { StepLog } from '../../step-log.ts';
+import type { ResolvedStep } from '../model/resolve-steps.ts';
+import { isModelReading } from '../planner-state.ts';
+import type { AgentStateForProposals } from '../proposals/scope.ts';
+import { submitWrittenProposal } from '../proposals/written-proposal.ts';
+import type { Situation } from '../situation.ts';
+
+/**
+ * Offers a kept repair that cannot stand on the menu as a written repair, once in an incident, if no model has answered. One
+ * that has answered has read it in the brief. The engine's preview refuses a setting that no longer applies.
+ * @returns whether there was one to offer
+ */
+export function submitKeptSteps(agent: AgentStateForProposals, log: StepLog, situation: Situation): boolean {
+  const { incident, advice, fault, topology, nowMs } = situation;
+  const { knowledge, guard, planner } = agent;
+  const hasOffer = incident.decisionIds.some((id) => isWrittenPlan(knowledge.decisions.get(id)?.plan ?? { steps: [] }));
+  if (fault === null || advice !== null || hasOffer || isModelReading(planner, incident.id)) return false;
+  for (const { repair } of (guard.policy.customActions ?? []).toReversed()) {
+    if (!repair?.steps || !repair.keptFrom || fitsMenu(repair.steps)) continue;
+    if (!resembles(knowledge, repair.keptFrom, incident)) continue;
+    const { steps: kept, purpose, deletes } = repair;
+    const steps = kept.map((step, index) => resolved(step, kept.slice(0, index), purpose, topology));
+    if (!steps.every((step) => step !== null)) continue;
+    const submission = {
+      incidentId: incident.id,
+      repair: { steps, isReading: false, mayLose: deletes ?? '', cause: purpose },
+      proposer: { source: 'model', by: null },
+      caller: null,
+    } as const;
+    submitWrittenProposal(agent, log, submission, nowMs);
+    return true;
+  }
+  return false;
+}
+
+/** Null if its workload is gone, or has no container for a command. */
+function resolved(step: RepairStep, earlier: readonly RepairStep[], purpose: string, topology: Topology): ResolvedStep | null {
+  const id = idNamed([topology.inventory], 'workload', step.workload);
+  if (id === undefined) return null;
+  const members = topology.instancesOfWorkload.get(id) ?? [];
+  if ('restart' in step) {
+    const action = members.some(({ state }) => state === 'running') ? 'restart' : 'start';
+    return { kind: 'menu', purpose, choice: { action, target: workloadRef(id), value: null } };
+  }
+  const container = step.container ?? null;
+  if (!isCommandStep(step)) {
+    const [edit, restarts] =
+      'variable' in step
+        ? [{ kind: 'variable', name: step.variable, value: step.value } as const, true]
+        : [{ kind: 'file', path: step.file, before: step.before, after: step.after } as const, step.restarts];
+    return { kind: 'written', purpose, request: { kind: 'setting', target: workloadRef(id), container, edit, restarts } };
+  }
+  const replica = members.find(({ state, ready }) => state !== 'running' || ready === false) ?? members[0];
+  if (replica === undefined) return null;
+  const followsStart = earlier.some(
+    (one) => one.workload === step.workload && !isCommandStep(one) && (!('file' in one) || one.restarts),
+  );
+  const command = { container, user: step.user ?? null, script: scriptOf(step), isReading: false, followsStart };
+  return { kind: 'written', purpose, request: { kind: 'command', target: { kind: 'instance', id: replica.id }, ...command } };
+}
