@@ -23,7 +23,8 @@ export function queueRepairForReview(
       message: templated(phrase('no written repair has ended {0}'), incidentId),
       hint: statement('command', { command: `homeostat keep ${incidentId} --run SERVICE:COMMAND` }),
     };
-  if (state === 'kept') return { ok: true, message: templated(phrase('the repair of {0} is kept already'), incidentId) };
+  if (state === 'kept')
+    return { ok: true, message: templated(phrase('the repair of {0} is kept already'), incidentId) };
   const message = templated(phrase('the repair of {0} waits for the owner in `homeostat review`'), incidentId);
   if (state === 'keepable') log.note({ ...createControlRecord('keep-asked', nowMs, message), person, incidentId });
   return { ok: true, message };

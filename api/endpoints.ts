@@ -125,7 +125,8 @@ export const apiEndpoints = {
     method: 'get',
     path: '/v1/repairs-to-keep',
     scope: 'read',
-    summary: 'The written repairs that have ended incidents, with their exact steps, and who has queued each for review',
+    summary:
+      'The written repairs that have ended incidents, with their exact steps, and who has queued each for review',
   },
   fleet: {
     method: 'get',

@@ -27,8 +27,8 @@ import type { ModelsView } from '../views/models.ts';
 import type { Overview } from '../views/overview.ts';
 import type { PipelineView, StageView } from '../views/pipeline.ts';
 import type { PolicyMatrixView } from '../views/policy-matrix.ts';
-import type { RepairToKeep } from '../views/repairs-to-keep.ts';
 import type { RecordedQueryContext } from '../views/query/recording.ts';
+import type { RepairToKeep } from '../views/repairs-to-keep.ts';
 import type { PatchAnswerView, RolloutView } from '../views/rollout.ts';
 import type { SourceRow } from '../views/sources.ts';
 

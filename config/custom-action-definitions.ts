@@ -40,8 +40,15 @@ export function customActionDefinition(declaration: DeclaredAction): CustomUndoD
     undo: null,
     for: declaration.for ?? [],
     timeoutMs: declaration.timeout ?? timeoutMsDefault,
-    ...(purpose && { repair: { purpose: withoutSecrets(purpose), deletes: deletes ? withoutSecrets(deletes) : null,
-...(keptFrom && { keptFrom }), ...(steps && { steps }), ...(stepOf && { stepOf }) } }),
+    ...(purpose && {
+      repair: {
+        purpose: withoutSecrets(purpose),
+        deletes: deletes ? withoutSecrets(deletes) : null,
+        ...(keptFrom && { keptFrom }),
+        ...(steps && { steps }),
+        ...(stepOf && { stepOf }),
+      },
+    }),
   };
 }
 

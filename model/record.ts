@@ -1,4 +1,5 @@
 import type { Action } from './action.ts';
+import type { KeptRepair } from './actions/repair-steps.ts';
 import type { FiredAlert } from './alerts/alert.ts';
 import type { PageRecord } from './alerts/page-record.ts';
 import type { Notification } from './alerts/paging.ts';
@@ -16,7 +17,6 @@ import type { Rollout } from './patching/rollout.ts';
 import type { Plan } from './plan.ts';
 import type { Approval, Operator } from './plans/approval.ts';
 import type { MenuChoice, ModelAdvice } from './plans/brief.ts';
-import type { KeptRepair } from './actions/repair-steps.ts';
 import type { IncidentOptions, ManualRepair } from './plans/moves.ts';
 import type { KeptFact } from './plans/plan-evidence.ts';
 import type { FailurePrediction, Forecast } from './prediction/forecast.ts';

@@ -36,7 +36,9 @@ export function endingDecisionOf({ incidents, decisions }: Knowledge, id: Incide
     .filter(({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan) && !isReadingPlan(plan))
     .sort((a, b) => a.plan.atMs - b.plan.atMs)
     .at(-1);
-  if (last?.outcome?.undone !== 'not-needed' || last.relapsed) return null;
+  if (last?.outcome?.undone !== 'not-needed') return null;
+  // A written repair is wanted most when its fault returns soon. A restart that brought only relief is not.
+  if (last.relapsed && !(isWrittenPlan(last.plan) && incident?.resolution === 'recovered')) return null;
   if (last.outcome.result === 'succeeded') return last;
   const hasRun = last.actions.size >= last.plan.steps.length && last.actions.values().every(({ ok }) => ok === true);
   const mayHaveEnded = last.outcome.result === 'inconclusive' && hasRun && incident?.resolution === 'recovered';
@@ -135,10 +137,7 @@ export const keepRequestOf = ({ controls }: Knowledge, id: IncidentId): ControlR
   controls.findLast(({ event, incidentId }) => event === 'keep-asked' && incidentId === id);
 
 /** Whether a written repair ended the incident, and how far the owner has got with keeping it. */
-export function keepStateOf(
-  knowledge: Knowledge,
-  id: IncidentId,
-): 'none' | 'keepable' | 'queued' | 'kept' {
+export function keepStateOf(knowledge: Knowledge, id: IncidentId): 'none' | 'keepable' | 'queued' | 'kept' {
   if (keptRepairsOf(knowledge).some(({ incidentId }) => incidentId === id)) return 'kept';
   const plan = endingDecisionOf(knowledge, id)?.plan;
   if (plan === undefined || !isWrittenPlan(plan) || repairStepsOf(plan) === null) return 'none';

@@ -16,10 +16,7 @@ import { adviceOf } from './model-advice.ts';
 const sharedWordsMin = 0.3;
 
 /** The earlier incident that this one repeats, with its cure. */
-export function earlierCureOf(
-  knowledge: Knowledge,
-  incident: Incident,
-): Cure | null {
+export function earlierCureOf(knowledge: Knowledge, incident: Incident): Cure | null {
   const offer = incident.decisionIds
     .flatMap((id) => knowledge.decisions.get(id)?.plan ?? [])
     .findLast((plan) => !isPageOnlyPlan(plan) && !isReadingPlan(plan));

@@ -76,7 +76,7 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
     commandResults: ({ context }) => ({
       commands: agent.commandResults?.(readerOf(agent, context.get('caller')).mayInspect === true) ?? [],
     }),
-    repairsToKeep: () => repairsToKeep(agent.knowledge()),
+    repairsToKeep: ({ context }) => repairsToKeep(agentFor(agent, context.get('caller')).knowledge()),
     fleet: () => ({ fleet: agent.fleet() }),
     incidents: ({ query }) => incidentPage(agent.knowledge(), query, clock.nowMs()),
     ...investigatedHandlers({ agent, clock }),

@@ -36,8 +36,12 @@ type WithSteps = Declaration & { readonly steps?: readonly RepairStep[] | undefi
 
 /** Checks a repair. Each command among its steps is checked like an action of its own. */
 export function checkRepair(repair: WithSteps, context: z.RefinementCtx): void {
-  const { name, steps, params = {} } = repair;
-  if (steps === undefined) return checkDeclaration(repair, context);
+  if (repair.steps === undefined) checkDeclaration(repair, context);
+  else checkSteps(repair, repair.steps, context);
+}
+
+function checkSteps(repair: Declaration, steps: readonly RepairStep[], context: z.RefinementCtx): void {
+  const { name, params = {} } = repair;
   const report = (path: PropertyKey[], message: string, hint: string) =>
     context.addIssue({ code: 'custom', path, message, params: { hint } });
   for (const key of ['exec', 'signal', 'http', 'container', 'user', 'workdir', 'undo'] as const)
@@ -51,7 +55,10 @@ export function checkRepair(repair: WithSteps, context: z.RefinementCtx): void {
     for (const key of used) unused.delete(key);
     const own = Object.fromEntries(Object.entries(params).filter(([key]) => used.has(key)));
     const addIssue = (issue: { path: PropertyKey[] }) =>
-      context.addIssue({ ...issue, path: issue.path[0] === 'exec' ? ['steps', index, ...issue.path] : issue.path } as never);
+      context.addIssue({
+        ...issue,
+        path: issue.path[0] === 'exec' ? ['steps', index, ...issue.path] : issue.path,
+      } as never);
     checkDeclaration({ name, exec: [...one.exec], params: own }, { ...context, addIssue } as z.RefinementCtx);
   }
   for (const key of unused) report(['params', key], t`is never used`, t`remove ${key}`);

@@ -1,8 +1,8 @@
 import type { CustomParameter } from '../../model/actions/custom-action.ts';
 import { fitsMenu, isCommandStep, type RepairStep } from '../../model/actions/repair-steps.ts';
-import { actionNamesOf } from './steps.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { type Statement, templated } from '../../model/statement.ts';
+import { actionNamesOf } from './steps.ts';
 
 /** Why no policy can let a repair run as a trial; null if one can. Each value must be listed, or printed by an inspection. */
 export function whyRepairAlwaysAsks({

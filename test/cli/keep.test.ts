@@ -14,7 +14,11 @@ import { kilnWith } from './review-fixture.ts';
 
 const [instance, workload] = ['shop-kiln-1', 'shop-kiln'];
 const run = (script: string) => commandIn(instance, { script, container: instance });
-const restart: ActionSpec = { name: 'instance.restart', target: { kind: 'instance', id: instance }, params: { graceMs: 1 } };
+const restart: ActionSpec = {
+  name: 'instance.restart',
+  target: { kind: 'instance', id: instance },
+  params: { graceMs: 1 },
+};
 const original = 'kilnctl resume shelf-7';
 
 interface Setup extends NonNullable<Parameters<typeof kilnWith>[0]> {
@@ -30,7 +34,13 @@ async function repairedKiln({ steps = [run(original)], mayLose = '', outcome = {
   return { ...kiln, repairs };
 }
 
-const drafted = (name: string, exec: string[], more = {}) => ({ name, workload: 'kiln', purpose: 'A shelf is paused.', exec, ...more });
+const drafted = (name: string, exec: string[], more = {}) => ({
+  name,
+  workload: 'kiln',
+  purpose: 'A shelf is paused.',
+  exec,
+  ...more,
+});
 const general = (inspection = 'paused') => ({
   inspections: [drafted('paused-shelves', [inspection])],
   repairs: [
@@ -46,7 +56,13 @@ test('without a model, the exact text is kept and may run alone', async () => {
   const kept = await kiln.run('keep INC-0001 --unattended --yes');
   expect(kept).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(original) });
   expect(kiln.repairs()).toMatchObject([
-    { workload, exec: ['sh', '-c', original], effects: [], keptFrom: 'INC-0001', purpose: expect.stringMatching(/paused.*INC-0001/) },
+    {
+      workload,
+      exec: ['sh', '-c', original],
+      effects: [],
+      keptFrom: 'INC-0001',
+      purpose: expect.stringMatching(/paused.*INC-0001/),
+    },
   ]);
   expect(kiln.states()).toEqual({ 'repair-inc-0001': 'accepted' });
   expect(kiln.rules()).toEqual(['command-repair-inc-0001', 'command-repair-inc-0001-alone']);
@@ -78,7 +94,9 @@ test.each([
 ])('the exact text is kept if the general form %s', async (_, replies) => {
   const kiln = await repairedKiln({ replies });
   expect(await kiln.run('keep 1 --unattended --yes')).toMatchObject({ exitCode: 0 });
-  expect(Object.entries(kiln.states()).filter(([, state]) => state !== 'declined')).toEqual([['repair-inc-0001', 'accepted']]);
+  expect(Object.entries(kiln.states()).filter(([, state]) => state !== 'declined')).toEqual([
+    ['repair-inc-0001', 'accepted'],
+  ]);
 });
 
 const dropped = { result: 'inconclusive', dropped: [{ queueId: 'pots', count: 9 }] } as const;
@@ -92,14 +110,21 @@ test.each<[string, Setup]>([
 ])('a kept repair asks in spite of --unattended if %s', async (_, setup) => {
   const kiln = await repairedKiln(setup);
   const { outcomes } = JSON.parse((await kiln.run('keep 1 --unattended --yes -o json')).stdout);
-  expect(outcomes.at(-1)).toMatchObject({ result: 'accepted', unattended: false, notes: [expect.stringContaining('asks first')] });
+  expect(outcomes.at(-1)).toMatchObject({
+    result: 'accepted',
+    unattended: false,
+    notes: [expect.stringContaining('asks first')],
+  });
   expect(kiln.rules()).toHaveLength(1);
 });
 
 test('several commands are one entry, whose rules name each step until it is revoked', async () => {
   const kiln = await repairedKiln({ steps: [run(original), run('kilnctl fire')] });
   expect((await kiln.run('keep D-1 --unattended --yes')).stdout).toMatch(/Step 1.*shelf-7.*Step 2.*kilnctl fire/s);
-  expect(parse(kiln.read('policy.yaml')).rules[1].actions).toEqual(['custom.repair-inc-0001', 'custom.repair-inc-0001-step-2']);
+  expect(parse(kiln.read('policy.yaml')).rules[1].actions).toEqual([
+    'custom.repair-inc-0001',
+    'custom.repair-inc-0001-step-2',
+  ]);
   await kiln.run('review --revoke repair-inc-0001');
   expect(kiln.rules()).toEqual([]);
 });
@@ -107,7 +132,11 @@ test('several commands are one entry, whose rules name each step until it is rev
 test('without --yes or a terminal it stays a draft, and a second keep decides on the same entry', async () => {
   const kiln = await repairedKiln({ replies: [general()] });
   expect(await kiln.run('keep 1 --unattended')).toMatchObject({ exitCode: 6 });
-  expect([kiln.states(), kiln.rules(), kiln.ran]).toEqual([{ 'paused-shelves': 'draft', 'resume-shelf': 'draft' }, [], []]);
+  expect([kiln.states(), kiln.rules(), kiln.ran]).toEqual([
+    { 'paused-shelves': 'draft', 'resume-shelf': 'draft' },
+    [],
+    [],
+  ]);
   await kiln.answer(['a', 'a'], {}, (io) => keepCommand(io, ['1'], { unattended: true }));
   expect(kiln.rules()).toContain('command-resume-shelf-alone');
   expect(kiln.asked).toHaveLength(1);

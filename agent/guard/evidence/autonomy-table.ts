@@ -38,7 +38,7 @@ import {
   wasNotScaledDown,
 } from './saturation.ts';
 import {
-  dependenciesAreUp, otherDependenciesAreUp,
+  dependenciesAreUp,
   dependenciesAreWell,
   harmIsConfirmed,
   hasNotFailed,
@@ -46,6 +46,7 @@ import {
   hasWatchedLongEnough,
   isHarmMeasured,
   measuresAreConfirmed,
+  otherDependenciesAreUp,
   restartsOneReplica,
 } from './shared-conditions.ts';
 import { isStateless, losesNoDataOnScaleIn, restartsNoStore } from './stateless.ts';

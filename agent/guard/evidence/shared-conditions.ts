@@ -129,7 +129,12 @@ const isSilentAndUnchecked = (given: EvidenceCase, id: string): boolean =>
 
 type SilenceTest = (given: EvidenceCase, workloadId: string) => boolean;
 
-function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTest, mendedIds: readonly string[] = [id]): ConditionResult {
+function judgeDependencies(
+  id: string,
+  given: EvidenceCase,
+  isSilent: SilenceTest,
+  mendedIds: readonly string[] = [id],
+): ConditionResult {
   const reached = withAllCallees(given.topology, [id]);
   const recalled = given.journal
     .kept()
@@ -142,7 +147,9 @@ function judgeDependencies(id: string, given: EvidenceCase, isSilent: SilenceTes
   );
   if (lost) return unmet(phrase('it depended on {0}, which is gone'), lost.calleeId);
   // Both must log it. Any user may get text into one log, and a caller that hangs with a lock logs nothing.
-  const ofCallees = [...reached].flatMap((callee) => (mendedIds.includes(callee) ? [] : storeFaultsLoggedBy(callee, given)));
+  const ofCallees = [...reached].flatMap((callee) =>
+    mendedIds.includes(callee) ? [] : storeFaultsLoggedBy(callee, given),
+  );
   const suffered = storeFaultsLoggedBy(id, given).find(
     (rule) => rule.role !== 'explanation' && ofCallees.includes(rule),
   );

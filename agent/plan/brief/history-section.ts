@@ -88,7 +88,10 @@ function earlierCures(scope: BriefScope): string[] {
 function describeCure(scope: BriefScope, cure: Cure, timesBefore: number): string[] {
   const { incidentId, endedAtMs, cause, steps, by, keptAs } = cure;
   const entity = scope.agent.knowledge.incidents.get(incidentId)?.entity;
-  const fault = cause !== null && (scope.mayInspect || by === 'action') && (entity === undefined || scope.concerns(entity)) ? ` (${scope.quote(cause, 300)})` : '';
+  const fault =
+    cause !== null && (scope.mayInspect || by === 'action') && (entity === undefined || scope.concerns(entity))
+      ? ` (${scope.quote(cause, 300)})`
+      : '';
   const times = timesBefore > 0 ? `, and ${timesBefore} times before that` : '';
   const head = `Worked ${ago(scope, endedAtMs)} in ${incidentId}${fault}${times}`;
   if (by !== 'written' && keptAs === null)

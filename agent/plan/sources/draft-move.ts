@@ -1,8 +1,8 @@
-import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import type { CustomActionDefinition } from '../../../model/actions/custom-action.ts';
+import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import { fitsMenu, isCommandStep, stepActionName } from '../../../model/actions/repair-steps.ts';
-import { idNamed } from '../../../model/cluster/entity-alias.ts';
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
+import { idNamed } from '../../../model/cluster/entity-alias.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { PlanStep } from '../../../model/plan.ts';
 import type { Move, MoveBasis } from '../../../model/plans/moves.ts';
@@ -86,7 +86,10 @@ function stepsOf(fault: Fault, move: Move): PlanStep[] {
 }
 
 /** A repair of several steps is one plan. It has none unless each of them can be taken. */
-function stepsOfOwnAction(fault: Fault, { name, workloadId, values = {} }: Extract<Move, { kind: 'custom' }>): PlanStep[] {
+function stepsOfOwnAction(
+  fault: Fault,
+  { name, workloadId, values = {} }: Extract<Move, { kind: 'custom' }>,
+): PlanStep[] {
   const { inventory } = fault.topology;
   const declared = (wanted: string) => fault.agent.guard.policy.customActions?.find((one) => one.name === wanted);
   const run = (definition: CustomActionDefinition | undefined): PlanStep[] => {

@@ -40,7 +40,12 @@ export function submitKeptSteps(agent: AgentStateForProposals, log: StepLog, sit
 }
 
 /** Null if its workload is gone, or has no container for a command. */
-function resolved(step: RepairStep, earlier: readonly RepairStep[], purpose: string, topology: Topology): ResolvedStep | null {
+function resolved(
+  step: RepairStep,
+  earlier: readonly RepairStep[],
+  purpose: string,
+  topology: Topology,
+): ResolvedStep | null {
   const id = idNamed([topology.inventory], 'workload', step.workload);
   if (id === undefined) return null;
   const members = topology.instancesOfWorkload.get(id) ?? [];
@@ -54,7 +59,11 @@ function resolved(step: RepairStep, earlier: readonly RepairStep[], purpose: str
       'variable' in step
         ? [{ kind: 'variable', name: step.variable, value: step.value } as const, true]
         : [{ kind: 'file', path: step.file, before: step.before, after: step.after } as const, step.restarts];
-    return { kind: 'written', purpose, request: { kind: 'setting', target: workloadRef(id), container, edit, restarts } };
+    return {
+      kind: 'written',
+      purpose,
+      request: { kind: 'setting', target: workloadRef(id), container, edit, restarts },
+    };
   }
   const replica = members.find(({ state, ready }) => state !== 'running' || ready === false) ?? members[0];
   if (replica === undefined) return null;
@@ -62,5 +71,9 @@ function resolved(step: RepairStep, earlier: readonly RepairStep[], purpose: str
     (one) => one.workload === step.workload && !isCommandStep(one) && (!('file' in one) || one.restarts),
   );
   const command = { container, user: step.user ?? null, script: scriptOf(step), isReading: false, followsStart };
-  return { kind: 'written', purpose, request: { kind: 'command', target: { kind: 'instance', id: replica.id }, ...command } };
+  return {
+    kind: 'written',
+    purpose,
+    request: { kind: 'command', target: { kind: 'instance', id: replica.id }, ...command },
+  };
 }

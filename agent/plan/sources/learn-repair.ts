@@ -165,7 +165,12 @@ function customMoveOf({ steps }: Plan, workloadId: string): ManualRepair['move']
  * The one change before a recovery, if it was not the agent's. Several teach nothing. One without an edge to the fault
  * counts only if nothing else changed, and the harm ended as soon as the rates could show it.
  */
-function moveByHandOf(agent: AgentStateForPlanner, incident: Incident, watch: RepairWatch, nowMs: number): FoundMove | null {
+function moveByHandOf(
+  agent: AgentStateForPlanner,
+  incident: Incident,
+  watch: RepairWatch,
+  nowMs: number,
+): FoundMove | null {
   const { monitor, analysis, knowledge } = agent;
   const facts = conditionFacts({ monitor, analysis, holds: [], nowMs });
   const { topology } = facts;

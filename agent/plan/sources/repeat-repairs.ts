@@ -1,20 +1,23 @@
+import type { CustomActionDefinition, CustomValues } from '../../../model/actions/custom-action.ts';
+import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
 import { isSameEntity } from '../../../model/entity.ts';
-import { phrase } from '../../../model/messages/language.ts';
-import type { ManualRepair, MoveBasis, UndoMove } from '../../../model/plans/moves.ts';
-import { statement, templated } from '../../../model/statement.ts';
-import { dateText } from '../../../model/text.ts';
-import type { Offer } from '../candidate.ts';
-import type { Fault } from '../moves/fault.ts';
-import type { PlanDraft } from '../playbooks/bind-playbook.ts';
-import { draftUndo } from './draft-choice.ts';
-import { draftMove } from './draft-move.ts';
-import { editOf, isByHand, type Precedent, precedentsOf } from './precedents.ts';
 import type { Incident } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { patchRequestOf } from '../../../model/patches/patch-review.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import type { ManualRepair, MoveBasis, UndoMove } from '../../../model/plans/moves.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
+import { statement, templated } from '../../../model/statement.ts';
+import { dateText } from '../../../model/text.ts';
 import { minuteMs } from '../../../model/time.ts';
+import { resembles } from '../../knowledge/earlier-cure.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
+import { printedIdsOf } from '../../monitor/printed-ids.ts';
 import type { StepLog } from '../../step-log.ts';
+import type { Offer } from '../candidate.ts';
+import type { Fault } from '../moves/fault.ts';
+import { explainsWhy } from '../moves/workload-facts.ts';
+import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import { submitProposal, whyClosedToProposals } from '../proposals/admit.ts';
 import { compileProposal } from '../proposals/compile.ts';
 import { proposalContext } from '../proposals/context.ts';
@@ -23,14 +26,11 @@ import { isProposalRefusal } from '../proposals/refusal.ts';
 import type { AgentStateForProposals } from '../proposals/scope.ts';
 import { openProposalsOf } from '../proposals/state.ts';
 import { ownAttemptsOf, type Situation, situationOf } from '../situation.ts';
-import { submitKeptSteps } from './kept-steps.ts';
+import { draftUndo } from './draft-choice.ts';
+import { draftMove } from './draft-move.ts';
 import { evidenceKindOf } from './evidence.ts';
-import { type CustomActionDefinition, type CustomValues } from '../../../model/actions/custom-action.ts';
-import { declaredWorkloadId } from '../../../model/actions/custom-action-scope.ts';
-import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
-import { resembles } from '../../knowledge/earlier-cure.ts';
-import { printedIdsOf } from '../../monitor/printed-ids.ts';
-import { explainsWhy } from '../moves/workload-facts.ts';
+import { submitKeptSteps } from './kept-steps.ts';
+import { editOf, isByHand, type Precedent, precedentsOf } from './precedents.ts';
 
 /* Offers what has ended the same fault before. That only orders the offers: the guard judges each as if it were new. */
 
@@ -72,7 +72,12 @@ function keptRepairsFor({ agent, incident, advice, topology }: Situation, fault:
       learntFrom,
       ...(isSameCause && !options.advice?.plans && { isConfirmed: true }),
     };
-    const move = { kind: 'custom', workloadId, name: definition.name, values: onlyValuesOf(definition, fault) } as const;
+    const move = {
+      kind: 'custom',
+      workloadId,
+      name: definition.name,
+      values: onlyValuesOf(definition, fault),
+    } as const;
     const draft = draftMove(fault, move, basis);
     return draft === null ? [] : [{ draft }];
   });

@@ -46,7 +46,9 @@ function earlierEntriesOf(session: ReviewSession, id: IncidentId): string[] {
   const { repairs, inspections } = session.commands();
   const repair = repairs.findLast(({ keptFrom, declined }) => keptFrom === id && !declined);
   if (repair === undefined) return [];
-  const waiting = inspections.filter((entry) => entry.keptFrom === id && commandState({ kind: 'inspections', entry }) === 'draft');
+  const waiting = inspections.filter(
+    (entry) => entry.keptFrom === id && commandState({ kind: 'inspections', entry }) === 'draft',
+  );
   return [...waiting, repair].map(({ name }) => name);
 }
 
@@ -62,7 +64,12 @@ async function endingRepair(session: ReviewSession, { id }: IncidentView, decisi
 }
 
 /** What the agent can do by itself needs no command. A playbook says when to do it. */
-async function keepAsPlaybook(session: ReviewSession, incident: IncidentView, given: DecisionId | null, options: CliOptions) {
+async function keepAsPlaybook(
+  session: ReviewSession,
+  incident: IncidentView,
+  given: DecisionId | null,
+  options: CliOptions,
+) {
   const { io } = session;
   const helped = incident.decisions.findLast(({ state }) => state === 'succeeded');
   const from = given ?? helped?.id;
@@ -70,13 +77,18 @@ async function keepAsPlaybook(session: ReviewSession, incident: IncidentView, gi
     const isOpen = incident.resolvedAtMs === null;
     throw new CliError(exitCodes.failed, {
       code: 'NOTHING_TO_KEEP',
-      message: isOpen ? t`no repair has ended ${incident.id} yet` : t`the agent ran no repair that ended ${incident.id}`,
+      message: isOpen
+        ? t`no repair has ended ${incident.id} yet`
+        : t`the agent ran no repair that ended ${incident.id}`,
       where: incident.id,
       hint: t`if you repaired it by hand, add ${'--run SERVICE:COMMAND'}`,
     });
   }
   if (options.unattended || options.yes)
-    sayTo(io, t`${from} ran no written command, so it is kept as a playbook. You load that draft, and write its rule, yourself.`);
+    sayTo(
+      io,
+      t`${from} ran no written command, so it is kept as a playbook. You load that draft, and write its rule, yourself.`,
+    );
   return (await import('../playbook/from.ts')).draftPlaybookCommand(io, 'playbooks', { from });
 }
 

@@ -17,7 +17,12 @@ async function inventoryOf(session: ReviewSession): Promise<Inventory> {
   const { observedInventory } = (await session.cluster()).monitor;
   if (observedInventory !== null) return observedInventory;
   const message = t`no engine answered, so the services of the repair are not known`;
-  throw new CliError(exitCodes.failed, { code: 'ENGINE_NOT_REACHED', message, where: 'keep', hint: 'homeostat doctor' });
+  throw new CliError(exitCodes.failed, {
+    code: 'ENGINE_NOT_REACHED',
+    message,
+    where: 'keep',
+    hint: 'homeostat doctor',
+  });
 }
 
 /** A pod that has been replaced is known by the start of its name. */

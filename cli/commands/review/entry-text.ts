@@ -95,7 +95,14 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
     ...Object.entries(params).map(([name, values]): Row => [t`Parameter`, `{${name}}: ${parameterText(values)}`]),
     ...Object.entries(credentials).map(([name, from]): Row => [t`Credential`, `$${name}: ${credentialText(from)}`]),
     ...rest.map(([key, value]): Row => [key, typeof value === 'string' ? value : JSON.stringify(value)]),
-    [t`Replicas`, kind !== 'repairs' || 'http' in entry ? undefined : (instances ?? ('steps' in entry ? 'one' : 'all')) === 'one' ? t`one` : t`all that run`],
+    [
+      t`Replicas`,
+      kind !== 'repairs' || 'http' in entry
+        ? undefined
+        : (instances ?? ('steps' in entry ? 'one' : 'all')) === 'one'
+          ? t`one`
+          : t`all that run`,
+    ],
     [t`Effects`, kind === 'repairs' ? effectsText(effects) : undefined],
     [t`Timing`, timing.join(', ') || undefined],
     [t`Undo`, kind === 'repairs' ? (undo ?? t`none`) : undefined],
@@ -139,7 +146,10 @@ function commandBody(listed: ListedCommand, width: number): string[] {
     ...rowLines(head, width),
     ...(entry.exec ? commandLines(entry.exec, width) : []),
     ...(steps ?? []).flatMap((step, index) => stepLines(step, index + 1, width)),
-    ...rowLines([[t`Measured`, measured.length > 0 ? t`Only this original has run. The text above has not.` : undefined]], width),
+    ...rowLines(
+      [[t`Measured`, measured.length > 0 ? t`Only this original has run. The text above has not.` : undefined]],
+      width,
+    ),
     ...measured.flatMap((text) => quotedLines(withoutSecrets(text), width)),
     ...rowLines(detailRows(listed), width),
   ];

@@ -22,9 +22,10 @@ function reviewedSettingsOf(config: Config): ReviewedSettings {
   return {
     commands: dataOf(config.commands),
     execWorkloads: accepted.flatMap((entry) => {
- if ('steps' in entry && entry.steps) return entry.steps.filter((step) => 'exec' in step).map(({ workload }) => workload);
- return 'http' in entry ? [] : entry.workload;
-}),
+      if ('steps' in entry && entry.steps)
+        return entry.steps.filter((step) => 'exec' in step).map(({ workload }) => workload);
+      return 'http' in entry ? [] : entry.workload;
+    }),
     secrets: accepted
       .flatMap(({ credentials = {} }) => Object.values(credentials))
       .flatMap((credential) => ('secret' in credential ? credential : [])),

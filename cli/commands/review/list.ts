@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { apiTokenFilePath } from '../../../api/tokens.ts';
+import { stepText } from '../../../model/actions/repair-steps.ts';
 import { phrase, t, translated } from '../../../model/messages/language.ts';
 import { durationText, escapeForDisplay } from '../../../model/text.ts';
 import type { CommandRow } from '../../../views/command-results.ts';
 import { columnLines } from '../../../views/plain-text.ts';
+import type { RepairToKeep } from '../../../views/repairs-to-keep.ts';
 import { getFromDaemon } from '../../daemon-client.ts';
 import { CliError } from '../../io.ts';
-import { stepText } from '../../../model/actions/repair-steps.ts';
-import type { RepairToKeep } from '../../../views/repairs-to-keep.ts';
 import { queuedRepairs } from '../keep/queue.ts';
 import { writtenEntry } from './commands-file.ts';
 import { unmetNeeds } from './decide-command.ts';
@@ -86,7 +86,14 @@ export function listJson(session: ReviewSession, { waiting, accepted, declined, 
     last: results?.find(({ name }) => name === item.name),
   });
   const { unprobed } = session.commands();
-  return { waiting: waiting.map(rowOf), accepted: accepted.map(rowOf), declined: declined.map(rowOf), queued, unprobed, notes };
+  return {
+    waiting: waiting.map(rowOf),
+    accepted: accepted.map(rowOf),
+    declined: declined.map(rowOf),
+    queued,
+    unprobed,
+    notes,
+  };
 }
 
 function resultText(row: CommandRow | undefined, nowMs: number): string {

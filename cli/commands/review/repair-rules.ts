@@ -34,12 +34,17 @@ export const loadPolicy = ({ policy }: Config): Policy => validated(readUserFile
 function withoutRules(text: string, name: string): string {
   const rules: { id: string; actions: string[] }[] = yamlValueOf(text).rules ?? [];
   const isOwn = ({ id, actions }: (typeof rules)[number]) =>
-    ruleIdsOfRepair(name).includes(id) && actions.every((action) => action.replace(/-step-\d$/, '') === `custom.${name}` || action === `custom.${name}`);
+    ruleIdsOfRepair(name).includes(id) &&
+    actions.every((action) => action.replace(/-step-\d$/, '') === `custom.${name}` || action === `custom.${name}`);
   return rules.reduceRight((rest, rule, index) => (isOwn(rule) ? deleteInYaml(rest, ['rules', index]) : rest), text);
 }
 
 /** @throws CliError, and writes nothing, if the policy does not load before or after the change */
-export function writeRules(config: Config, { name, steps }: Pick<Repair, 'name' | 'steps'>, grant: 'none' | 'ask' | 'alone'): void {
+export function writeRules(
+  config: Config,
+  { name, steps }: Pick<Repair, 'name' | 'steps'>,
+  grant: 'none' | 'ask' | 'alone',
+): void {
   const text = readUserFile(config.policy);
   validated(text, config.policy);
   const rules = grant === 'none' ? [] : rulesOfRepair(name, grant === 'alone', steps);

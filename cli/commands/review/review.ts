@@ -41,7 +41,11 @@ export async function reviewCommand(io: CliIo, _args: readonly string[], options
 }
 
 /** @param isInstalled false right after `init`, which prints the command that installs the agent */
-export async function reviewInTerminal(session: ReviewSession, isInstalled = true, kept?: KeptEntries): Promise<number> {
+export async function reviewInTerminal(
+  session: ReviewSession,
+  isInstalled = true,
+  kept?: KeptEntries,
+): Promise<number> {
   const review = new InteractiveReview(session, kept);
   const isInterrupted = await review.run();
   // It also catches up with changes that were made by hand.

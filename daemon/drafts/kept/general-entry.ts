@@ -48,7 +48,9 @@ export async function generalizeRepair(
     const general = reply ? entriesOf(reply, repair, seen, present) : t`the model's reply does not fit the schema`;
     if (typeof general !== 'string') return general;
     failure = general;
-    request.push(...section('your reply, and why it was refused', [quoted(answer.reply, 8_000), quoted(failure)], 12_000));
+    request.push(
+      ...section('your reply, and why it was refused', [quoted(answer.reply, 8_000), quoted(failure)], 12_000),
+    );
   }
   return { failure };
 }
@@ -77,7 +79,12 @@ function ask(llm: LlmConfig, user: string): Promise<LanguageModelResponse> {
 }
 
 /** @returns the entries, or why the reply is refused */
-function entriesOf(reply: ReadReply, repair: MeasuredRepair, seen: ReadApplication, present: Commands): Commands | string {
+function entriesOf(
+  reply: ReadReply,
+  repair: MeasuredRepair,
+  seen: ReadApplication,
+  present: Commands,
+): Commands | string {
   const [refused] = reply.refused.filter(({ kind }) => kind === 'repairs' || kind === 'inspections');
   if (refused) return `${refused.name}: ${refused.why}`;
   const ofKind = (wanted: string) => reply.kept.filter(({ kind }) => kind === wanted).map(({ entry }) => entry);
@@ -113,9 +120,14 @@ function entriesOf(reply: ReadReply, repair: MeasuredRepair, seen: ReadApplicati
     ...(!isSameData(steps, repair.steps) && { measured: repair.steps.map(stepText) }),
     draftedBy: 'model',
   });
-  const inspections = (ofKind('inspections') as CommandOf<'inspections'>[]).map((one) => ({ ...one, keptFrom: repair.incidentId }));
+  const inspections = (ofKind('inspections') as CommandOf<'inspections'>[]).map((one) => ({
+    ...one,
+    keptFrom: repair.incidentId,
+  }));
   if (inspections.length > inspectionsMax) return t`it has more than ${inspectionsMax} inspections`;
-  return whyInvalid(entry, [...present.inspections, ...inspections]) ?? { ...noCommands, inspections, repairs: [entry] };
+  return (
+    whyInvalid(entry, [...present.inspections, ...inspections]) ?? { ...noCommands, inspections, repairs: [entry] }
+  );
 }
 
 /** Its parts were checked one by one. The schema reads a duration only as text, and those were checked with the parts. */

@@ -23,7 +23,13 @@ const both = ['custom.repair-inc-0001 db', 'custom.repair-inc-0001-step-2 worker
 
 /** A person ends a lock by hand and keeps these steps, unattended. Without replies, there is no model. */
 function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, refused = '') {
-  const measured = { incidentId: 'INC-0001', cause: 'A lock is held', purposes: [], loses: null, isByHand: true } as const;
+  const measured = {
+    incidentId: 'INC-0001',
+    cause: 'A lock is held',
+    purposes: [],
+    loses: null,
+    isByHand: true,
+  } as const;
   const entry = exactEntryOf({ ...measured, steps }, () => false);
   let world!: World;
   let isArmed = false;
@@ -42,7 +48,8 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
     return world.watched;
   };
   const reply = () => (isArmed ? (replies?.[0] ?? null) : { choices: ['hand-over'] });
-  const requests = replies ? startWithModel([reply], setup, {}, create).requests : (create(setup), []);
+  if (replies === null) create(setup);
+  const requests = replies ? startWithModel([reply], setup, {}, create).requests : [];
   watchWithCommands(world);
   const lockFor = (seconds: number) => {
     const ranBefore = world.ran.length;
@@ -55,25 +62,40 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
   world.run(180);
   lockFor(150);
   world.run(1_800);
-  const accepted = { name: entry.name, text: '', hash: 'h', by: 'unix:a', at: '', workload: 'db', kept: keptRepairOf(entry)! };
+  const accepted = {
+    name: entry.name,
+    text: '',
+    hash: 'h',
+    by: 'unix:a',
+    at: '',
+    workload: 'db',
+    kept: keptRepairOf(entry)!,
+  };
   world.watched.shell.push({ type: 'accepted-commands', accepted: [accepted] });
   world.watched.actions.length = 0;
   isArmed = true;
   const { knowledge } = world.watched.shell.agent;
   const latest = () => [...knowledge.incidents.values()].at(-1)!;
-  const offers = () => latest().decisionIds.map((id) => knowledge.decisions.get(id)!).filter(({ approval }) => approval);
+  const offers = () =>
+    latest()
+      .decisionIds.map((id) => knowledge.decisions.get(id)!)
+      .filter(({ approval }) => approval);
   return { world, requests, lockFor, latest, offers, knowledge, actions: world.watched.actions };
 }
 
 test('two commands in two workloads run alone as one plan, and the brief quotes the cure by hand', () => {
   const night = afterKeeping([unlock, wake], [{ choices: [kept] }]);
   night.lockFor(300);
-  const asking = night.offers().map(({ verdict }) => verdict?.checks.flatMap(({ ok, why }) => (ok ? [] : renderStatement(why))));
+  const asking = night
+    .offers()
+    .map(({ verdict }) => verdict?.checks.flatMap(({ ok, why }) => (ok ? [] : renderStatement(why))));
   expect([night.actions, asking]).toEqual([both, []]);
   expect(night.world.watched.summary().outcomes.at(-1)).toBe('succeeded');
   const request = night.requests.at(-1)!;
   expect(entriesOf(request).filter((entry) => entry.includes('custom.'))).toEqual([kept]);
-  expect(request.user).toMatch(/Worked .* in INC-0001 .*A lock is held.*\n.*Step 1 of 2 in INC-0001: run in db: unlock/);
+  expect(request.user).toMatch(
+    /Worked .* in INC-0001 .*A lock is held.*\n.*Step 1 of 2 in INC-0001: run in db: unlock/,
+  );
   expect(earlierCureOf(night.knowledge, night.latest())).toMatchObject({ incidentId: 'INC-0001', by: 'hand' });
 });
 

@@ -197,9 +197,9 @@ describe('repairs by hand', () => {
     breakApi(watched, restartOf('tax-1'));
     restart('tax-1')(watched.run(150).stack);
     const [, third] = [1, 2].map(() => returns(restartOf('tax-1')));
-    expect(renderStatement(third!.plan.summary)).not.toContain('playbook new');
+    expect(renderStatement(third!.plan.summary)).not.toContain('homeostat keep');
     const fourth = returns(restartOf('api-1'));
-    expect(renderStatement(fourth.plan.summary)).toContain(`playbook new --from ${third!.id}`);
+    expect(renderStatement(fourth.plan.summary)).toContain(`homeostat keep ${third!.id}`);
     const { knowledge } = watched.shell.agent;
     const incident = incidentView(knowledge, third!.plan.incidentId, watched.kernel.nowMs())!;
     const adopted = learnPlaybookFrom(
