@@ -1,4 +1,3 @@
-import { fitsInChat, tooLongForChatText, writtenForChat } from './written-message.ts';
 import { isCustomAction } from '../model/actions.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -22,6 +21,7 @@ import type { ChatForm, ChatMessage, ChatMessageField } from './message.ts';
 import { textChatMessage } from './message.ts';
 import { stepFact } from './status-message.ts';
 import type { ChatButtonAction } from './store.ts';
+import { fitsInChat, tooLongForChatText, writtenForChat } from './written-message.ts';
 
 /** The number of an incident id (`0042` of `INC-0042`), which is enough in a typed command. */
 export function incidentConfirmationNumber(incidentId: IncidentId): string {
@@ -94,11 +94,15 @@ export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, r
  * The whole approval card, without the proposer's reason.
  * @param isTerminal a terminal holds a text of any length
  */
-export function approvalParts(sources: SituationSources, plan: Plan, isTerminal = false): Pick<ChatMessage, 'written' | 'facts' | 'diff'> {
+export function approvalParts(
+  sources: SituationSources,
+  plan: Plan,
+  isTerminal = false,
+): Pick<ChatMessage, 'written' | 'facts' | 'diff'> {
   const card = buildApprovalCard(sources, plan.decisionId)!;
   const { written, rows, id } = card;
   return {
-    ...(written && { written: isTerminal ? written : writtenForChat(written, id) }),
+    ...(written && { written: isTerminal ? written : writtenForChat(written, `homeostat why ${id}`) }),
     // Not everyone in a channel may read what the model's commands printed.
     facts: planFacts(sources, card, written ? rows.filter(({ key }) => key !== 'output') : rows),
     ...diffOf([plan], sources.inventory),
@@ -108,7 +112,9 @@ export function approvalParts(sources: SituationSources, plan: Plan, isTerminal 
 /** Why Slack and Discord take no approval of a plan; null if they can show all of it. */
 export function unshownTextRefusal(sources: SituationSources, { decisionId }: Plan): string | null {
   const { written = [] } = buildApprovalCard(sources, decisionId) ?? {};
-  return fitsInChat(written) ? null : `${tooLongForChatText(decisionId)}. ${t`Nothing has changed.`}`;
+  return fitsInChat(written)
+    ? null
+    : `${tooLongForChatText(`homeostat why ${decisionId}`)}. ${t`Nothing has changed.`}`;
 }
 
 const approvalsMax = 10;

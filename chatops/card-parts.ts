@@ -1,6 +1,6 @@
-import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import { t } from '../model/messages/language.ts';
 import type { Plan } from '../model/plan.ts';
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { sparkline } from '../views/approval-card/text.ts';
 import type { Briefing } from '../views/briefing.ts';

@@ -10,7 +10,7 @@ import { parseDecisionId, parseIncidentId } from '../views/commands/arguments.ts
 import { commandReplyText } from '../views/commands/reply.ts';
 import { type CommandName, commandNamed } from '../views/commands/table.ts';
 import { decisionsOfIncidentId } from '../views/current-decisions.ts';
-import { decisionView } from '../views/decision.ts';
+import { decisionStateText, decisionView } from '../views/decision.ts';
 import { fleetHeadline, fleetRowText, fleetTables } from '../views/fleet/tables.ts';
 import { expectationMetSuffix } from '../views/format-amounts.ts';
 import { findEntities, formatEntityCandidates, impactView } from '../views/impact.ts';
@@ -34,7 +34,7 @@ import { chatHelpMessage } from './help-message.ts';
 import { answerSectionsMessage } from './investigate.ts';
 import { type ChatMessage, clipText, textChatMessage } from './message.ts';
 import { policyChatMessage } from './policy-message.ts';
-import { statusMessage, stepFact } from './status-message.ts';
+import { statusMessage, stepFact, writtenOfStep } from './status-message.ts';
 
 /** Maximum lines in a reply; the CLI shows the full output. */
 const linesMax = 12;
@@ -122,7 +122,11 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
   const answers = briefing
     ? [...briefingFacts(briefing), ...briefing.steps.slice(0, 2).flatMap((step) => stepFact(t`To do`, step))]
     : [];
-  return { ...message, facts: [...answers, ...diagnosisFacts(recall(api.knowledge(), view.id), view.id, nowMs)] };
+  return {
+    ...message,
+    ...writtenOfStep(briefing?.steps[0]),
+    facts: [...answers, ...diagnosisFacts(recall(api.knowledge(), view.id), view.id, nowMs)],
+  };
 }
 
 function whyMessage(api: AgentApi, about: string): ChatMessage {
@@ -151,7 +155,7 @@ function whyMessage(api: AgentApi, about: string): ChatMessage {
   ];
   return {
     ...textChatMessage(
-      `${view.id} ${term(view.state)}: ${card.title}`,
+      `${view.id} ${decisionStateText(view)}: ${card.title}`,
       lines.map((line) => commandReplyText(line, 'chat')),
     ),
     ...approvalParts(sources, recall(sources.knowledge, view.id).decisions.get(view.id)!.plan),

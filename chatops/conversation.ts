@@ -1,22 +1,22 @@
-import { isWrittenPlan } from '../model/plans/written-steps.ts';
-import { mayReadOutput } from '../views/query/reported-values.ts';
-import { explainedDecisionId } from '../views/current-decisions.ts';
-import { recall } from '../views/agent-api.ts';
 import type { AgentCommand } from '../model/command.ts';
 import type { DecisionId } from '../model/entity.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
 import { t, term } from '../model/messages/language.ts';
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import { durationText, escapeForDisplay } from '../model/text.ts';
 import { abnormalSeriesText } from '../views/abnormal-series.ts';
 import type { AgentApi, Clock } from '../views/agent-api.ts';
+import { recall } from '../views/agent-api.ts';
 import { requiredApproverOf } from '../views/approver.ts';
 import { parseIncidentId } from '../views/commands/arguments.ts';
 import { parseCommandLine, type UnderstoodLine } from '../views/commands/parse.ts';
 import { acceptedReplyLines, roleRefusalText } from '../views/commands/reply.ts';
 import { isOrder, isWrite } from '../views/commands/table.ts';
+import { explainedDecisionId } from '../views/current-decisions.ts';
 import { investigationHeading, investigationRows, ownerReadAccess } from '../views/investigation.ts';
 import { newLogLineText } from '../views/new-log-lines.ts';
 import { publicReadAccess, type ReadAccess } from '../views/query/read-access.ts';
+import { mayReadOutput } from '../views/query/reported-values.ts';
 import { type SituationApi, situationSourcesOf } from '../views/situation/sources.ts';
 import { commandsUsableBy } from '../views/usable-commands.ts';
 import { readAddressedMessage, wrongThreadRefusal } from './addressed-message.ts';
@@ -199,7 +199,8 @@ export class Conversation {
     const isRisky = turn.cards === null && (plan?.risk === 'high' || plan?.risk === 'severe');
     // A card can have been edited since it was read, so what the model wrote is always shown again.
     const isWritten = plan !== undefined && isWrittenPlan(plan);
-    const unshown = isWritten && turn.cards && turn.inLanguage(() => unshownTextRefusal(situationSourcesOf(this.#api), plan));
+    const unshown =
+      isWritten && turn.cards && turn.inLanguage(() => unshownTextRefusal(situationSourcesOf(this.#api), plan));
     if (unshown) return this.#refuse(turn, () => unshown);
     if (confirm === null && !isRisky && !isWritten) return this.run(turn, command, undefined, warning);
     const groups = await turn.liveGroups();
@@ -210,9 +211,16 @@ export class Conversation {
     const mention = { slack: '@homeostat ', discord: '/homeostat ' }[turn.person.via as string] ?? '';
     const answer = `${mention}yes${turn.cards?.clusterDoubt() ? ` --cluster ${turn.clusterId}` : ''}`;
     await this.#reply(turn, () => ({
-      ...textChatMessage(escapeForDisplay(isWritten ? t`Read all of ${plan.decisionId} before you approve it` : confirm ?? t`this plan has ${term(plan!.risk)} risk`), [
-        t`Nothing has changed yet. To confirm, send "${answer}" within ${durationText(confirmWithinMs)}; anything else cancels.`,
-      ]),
+      ...textChatMessage(
+        escapeForDisplay(
+          isWritten
+            ? t`Read all of ${plan.decisionId} before you approve it`
+            : (confirm ?? t`this plan has ${term(plan!.risk)} risk`),
+        ),
+        [
+          t`Nothing has changed yet. To confirm, send "${answer}" within ${durationText(confirmWithinMs)}; anything else cancels.`,
+        ],
+      ),
       ...(plan && approvalParts(situationSourcesOf(this.#api), plan, turn.cards === null)),
       buttons: [
         { verb: 'confirm', label: t`Yes, ${entry.name}`, style: 'danger', token: yesToken },

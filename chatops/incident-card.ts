@@ -1,5 +1,3 @@
-import { fitsInChat, writtenForChat } from './written-message.ts';
-import { optionalWrittenField } from '../views/written-text.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -24,6 +22,7 @@ import { impactsOfIncident } from '../views/situation/impacts.ts';
 import { isAwaitingAnswer } from '../views/situation/offers.ts';
 import type { SituationSources } from '../views/situation/sources.ts';
 import { incidentTitle, planTitle } from '../views/situation/titles.ts';
+import { optionalWrittenField } from '../views/written-text.ts';
 import { diffOf, incidentConfirmationNumber, planFacts } from './approval-message.ts';
 import {
   answerButtons,
@@ -40,6 +39,7 @@ import {
 import type { ButtonKind, ChatButton, ChatMessage, ChatMessageField, ChatTextSegments } from './message.ts';
 import type { RenderedIncidentCard } from './outbox.ts';
 import { stepFact } from './status-message.ts';
+import { fitsInChat, writtenForChat } from './written-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
@@ -76,7 +76,7 @@ export function incidentCard(
       incidentId,
       term(state, stateLabels[state] ?? state.toUpperCase()),
     ),
-    ...(written && { written: writtenForChat(written, decision!.id) }),
+    ...(written && { written: writtenForChat(written, `homeostat why ${decision!.id}`) }),
     facts: [
       ...(summary ? summaryFacts(summary, explainingKeys) : briefingFacts(briefing)),
       ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
@@ -261,7 +261,9 @@ function buttonsOf(
   return [
     ...waiting
       .slice(0, plansWithButtons)
-      .flatMap(({ id: one, plan }) => answerButtons(plan, options, hasOthers || isProposal(plan), options.showsText && one === decision?.id)),
+      .flatMap(({ id: one, plan }) =>
+        answerButtons(plan, options, hasOthers || isProposal(plan), options.showsText && one === decision?.id),
+      ),
     ...(decision && decisionState(decision) === 'acting'
       ? [button('stop-after-step', t`Stop after step`, 'danger')]
       : []),

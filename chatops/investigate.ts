@@ -14,6 +14,7 @@ import {
 import type { AskRequest, Investigator } from '../views/answers/investigator.ts';
 import { typedCommand } from '../views/usable-commands.ts';
 import { type ChatMessage, textChatMessage } from './message.ts';
+import { writtenForChat } from './written-message.ts';
 
 /** The two ways to reply to a question: publicly, or only to the user who asked. */
 export interface ReplyChannels {
@@ -31,9 +32,11 @@ function rowText(row: AnswerRow): string {
 }
 
 export function answerSectionsMessage(title: string, parts: readonly AnswerPart[]): ChatMessage {
+  const written = parts.flatMap((part) => part.written ?? []);
   return {
     ...textChatMessage(title),
-    lists: parts.map(({ heading, rows }) => ({ heading, items: rows.map(rowText) })),
+    ...(written.length > 0 && { written: writtenForChat(written, 'homeostat ask') }),
+    lists: parts.flatMap(({ heading, rows }) => (rows.length === 0 ? [] : { heading, items: rows.map(rowText) })),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { ShownWrittenLine } from '../model/plans/written-line.ts';
-import { writtenTerminalLines } from '../views/written-text.ts';
 import { hanging, padToWidth } from '../views/plain-text.ts';
+import { writtenTerminalLines } from '../views/written-text.ts';
 
 /*
  * The platform-independent model of the bot's messages. Each platform renders it in its own format or as plain text.
@@ -84,7 +84,17 @@ export function messagePlainText(message: ChatMessage, width = Number.POSITIVE_I
     ...items.flatMap((item) => hanging('• ', item, width)),
   ]);
   const written = writtenTerminalLines(message.written ?? [], '', width);
-  return [...wrapped(title), ...written, ...facts, ...diff, chart, ...lists, ...lines.flatMap(wrapped), link?.url ?? '', buttons]
+  return [
+    ...wrapped(title),
+    ...written,
+    ...facts,
+    ...diff,
+    chart,
+    ...lists,
+    ...lines.flatMap(wrapped),
+    link?.url ?? '',
+    buttons,
+  ]
     .filter((line) => line !== '')
     .join('\n');
 }

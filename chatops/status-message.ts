@@ -25,6 +25,7 @@ import {
   valueCharsMax,
 } from './card-parts.ts';
 import type { ChatMessage } from './message.ts';
+import { fitsInChat, writtenForChat } from './written-message.ts';
 
 const shownMax = 2;
 const holdsMax = 10;
@@ -60,6 +61,7 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
   ];
   return {
     title: dotted(`${levelIcons[level]} ${headline}`, severity !== null && `SEV${severity}`, briefing?.incidentId),
+    ...writtenOfStep(shown[0]),
     facts: [
       ...(briefing
         ? briefingFacts(briefing)
@@ -73,9 +75,19 @@ export function statusMessage(api: AgentApi, nowMs: number, options: CardOptions
     lines: lines.map((line) => escapeForDisplay(line)),
     buttons: shown
       .filter(({ commands }) => commands.some(({ kind }) => kind === 'approve'))
-      .flatMap(({ decisionId }) => answerButtons(sources.knowledge.decisions.get(decisionId!)!.plan, options, true)),
+      .flatMap((step) =>
+        answerButtons(
+          sources.knowledge.decisions.get(step.decisionId!)!.plan,
+          options,
+          true,
+          step === shown[0] && fitsInChat(step.written ?? []),
+        ),
+      ),
   };
 }
+
+export const writtenOfStep = (step: NextStep | undefined): Pick<ChatMessage, 'written'> =>
+  step?.written ? { written: writtenForChat(step.written, `homeostat why ${step.id}`) } : {};
 
 export function stepFact(label: string, step: NextStep) {
   return fact(

@@ -1,6 +1,6 @@
-import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import type { AgentCommand } from '../model/command.ts';
 import { t } from '../model/messages/language.ts';
+import { isWrittenPlan } from '../model/plans/written-steps.ts';
 import type { Decision, Knowledge } from '../views/agent-api.ts';
 import { continuingIncidentOf, recall } from '../views/agent-api.ts';
 import type { UnderstoodLine } from '../views/commands/parse.ts';

@@ -13,12 +13,12 @@ export const fitsInChat = (lines: readonly ShownWrittenLine[]): boolean =>
   lines.reduce((sum, line) => sum + lengthOf(line), 0) <= charsMax &&
   !lines.some((line) => isExactText(line) && line.text.includes('```'));
 
-export const tooLongForChatText = (id: string): string =>
-  t`This message cannot hold the whole text. Read it with: ${`homeostat why ${id}`}`;
+export const tooLongForChatText = (command: string): string =>
+  t`This message cannot hold the whole text. Read it with: ${command}`;
 
-/** What a chat platform is given: all lines, or only a pointer. */
-export const writtenForChat = (lines: readonly ShownWrittenLine[], id: string): readonly ShownWrittenLine[] =>
-  fitsInChat(lines) ? lines : [{ kind: 'warning', text: tooLongForChatText(id) }];
+/** What a chat platform is given: all lines, or only the command that shows them. */
+export const writtenForChat = (lines: readonly ShownWrittenLine[], command: string): readonly ShownWrittenLine[] =>
+  fitsInChat(lines) ? lines : [{ kind: 'warning', text: tooLongForChatText(command) }];
 
 /** The lines, with those of one diff joined into one block. */
 export function writtenRuns(lines: readonly ShownWrittenLine[]): ShownWrittenLine[] {

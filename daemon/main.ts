@@ -36,6 +36,7 @@ import { ModelSupervisor } from './models/supervisor.ts';
 import { createIncidentTeamLookup, notifiersOf } from './notifiers.ts';
 import { type IntegrationPorts, type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
 import { SurroundingsWatcher } from './own-problems/surroundings.ts';
+import { commandPreviewer } from './preview-command.ts';
 import { isUnboundAddress } from './probes/unbound-ports.ts';
 import { withProbes } from './probes/with-probes.ts';
 import { createIntegrationQueryRunner } from './query-integrations.ts';
@@ -159,6 +160,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
     ...investigationOptions(config, options.integrations, time),
     aids,
     look: looks.take,
+    previewCommand: commandPreviewer(watched.actuators, () => api.acting()?.monitor),
     objects: integrated.objects ?? [],
     onProblem: (problem) => onProblem('investigator', problem),
   });

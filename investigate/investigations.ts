@@ -32,6 +32,13 @@ import type { LiveQueries } from './questions/direct/query.ts';
 import { parseQuestion } from './questions/parse-question.ts';
 import { presentStateOf, withPresentState } from './questions/present-state.ts';
 import { plannedToolCalls, ruleBasedAnswer } from './questions/rule-based-answer.ts';
+import {
+  checkedCommandLines,
+  offeredWrittenLines,
+  type PreviewCommand,
+  shownIn,
+  withWritten,
+} from './questions/written-answer.ts';
 import { simulatedDirectReply } from './simulate.ts';
 import { callTool, type ToolSources } from './tools/call-tool.ts';
 import { withNamedHistory } from './tools/run-tool.ts';
@@ -48,6 +55,8 @@ export interface InvestigationOptions extends Omit<ToolSources, 'agent'> {
    * itself.
    */
   readonly isBlind?: boolean;
+  /** Only a running agent has it. Without it, no answer holds a command of the model's. */
+  readonly previewCommand?: PreviewCommand;
 }
 
 const agentReader = publicReadAccess('agent');
@@ -208,20 +217,26 @@ export class Investigations implements Investigator {
     const present = presentStateOf({ slots, focus, ruled, direct, looks }, context, this.#agentApi.live?.() ?? null);
 
     const { number, allowed } = this.#reserveBudget(consultant, conversation, context.nowMs);
-    if (typeof allowed !== 'string')
-      onProgress({ type: 'rules', answer: withPresentState(interimAnswer(ruled, direct, modelLeads), present) });
+    const interim = withPresentState(interimAnswer(ruled, direct, modelLeads), present);
+    const offered = offeredWrittenLines(context, focus, interim);
+    if (typeof allowed !== 'string') onProgress({ type: 'rules', answer: withWritten(interim, offered) });
+    // An incident's own written plan has been previewed and guarded, so no second command competes with it.
+    const preview = consultant?.access.writesRepairs && offered.length === 0 ? this.#options.previewCommand : undefined;
     const signal = AbortSignal.any([this.#closing.signal, ...(asked.signal ? [asked.signal] : [])]);
     const brief = { question, ruled, looks, earlier, look, isBlind: this.#options.isBlind === true };
-    const { reply, steps, spent } =
+    const { reply, steps, spent, command } =
       typeof allowed === 'string'
-        ? { reply: { problem: allowed }, steps: [], spent: zeroLlmUsage }
-        : await consultant!.consult({ ...brief, allowed }, signal);
+        ? { reply: { problem: allowed }, steps: [], spent: zeroLlmUsage, command: undefined }
+        : await consultant!.consult({ ...brief, allowed, takesCommand: preview !== undefined }, signal);
     if ('reason' in reply) this.#options.onProblem?.(`the model failed with ${reply.problem}: ${reply.reason}`);
     const playbooks = context.playbooks.map(({ name, causes }) => ({ name, causes }));
     const exchange = consultant && { model: consultant.access.model, playbooks, reply };
     const checked = exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks });
+    const suggested =
+      command && preview ? await checkedCommandLines(command, { context, reader: asked.reader, preview }) : [];
+    const written = [...offered, ...shownIn(checked, suggested)];
     const answer = {
-      ...withPresentState(finalAnswer(checked, direct, modelLeads), present),
+      ...withWritten(withPresentState(finalAnswer(checked, direct, modelLeads), present), written),
       id: number === null ? null : `Q-${number}`,
       tokens: spent.tokens,
       cost: spent.cost,

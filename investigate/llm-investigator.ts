@@ -14,10 +14,17 @@ import type { ClockAndTimer, LlmClient } from './llm/llm-client.ts';
 import type { ToolLoopResult } from './llm/tool-loop.ts';
 import type { LlmConversation } from './llm/turns.ts';
 import { type InvestigationPromptInput, investigationSystemPrompt, investigationUserPrompt } from './prompts.ts';
-import { investigatorReplySchema, parseInvestigatorReply } from './questions/reply.ts';
+import {
+  investigatorReplySchema,
+  parseInvestigatorReply,
+  replySchemaWithCommand,
+  type SuggestedCommand,
+} from './questions/reply.ts';
 import { combinedReadTool } from './read-tool.ts';
 
-export interface InvestigatorLlmConfig extends LlmServerConfig, Pick<LlmConfig, 'ask' | 'investigate'> {
+export interface InvestigatorLlmConfig
+  extends LlmServerConfig,
+    Pick<LlmConfig, 'ask' | 'investigate' | 'writesRepairs'> {
   readonly language?: LlmConfig['language'];
   readonly retryMs?: number;
   /** Descriptions of the queries that the configured engines support. */
@@ -98,17 +105,20 @@ export class LlmInvestigator {
   async consult(
     request: LlmInvestigationRequest,
     signal: AbortSignal,
-  ): Promise<ToolLoopResult & { readonly spent: LlmUsage }> {
+  ): Promise<ToolLoopResult & { readonly spent: LlmUsage; readonly command?: SuggestedCommand }> {
     const result = await this.converse({
       system: (form) => investigationSystemPrompt(request, form),
       user: (form, bytesMax) => investigationUserPrompt(request, form, bytesMax),
       tool: this.readTool(request.look, request.isBlind ? diagnosisTools : []),
-      replySchema: investigatorReplySchema,
+      replySchema: request.takesCommand ? replySchemaWithCommand : investigatorReplySchema,
       isValid: (text) => parseInvestigatorReply(text) !== undefined,
       allowed: request.allowed,
       signal,
     });
-    return 'text' in result.reply ? { ...result, reply: { text: withoutSecrets(result.reply.text) } } : result;
+    if (!('text' in result.reply)) return result;
+    // Redaction would change a command, which is shown as it was written or not at all.
+    const command = request.takesCommand && parseInvestigatorReply(result.reply.text)?.command;
+    return { ...result, reply: { text: withoutSecrets(result.reply.text) }, ...(command && { command }) };
   }
 
   readTool(look: LlmInvestigationRequest['look'], withheld: readonly ToolName[] = []): LlmConversation['tool'] {

@@ -24,6 +24,8 @@ export interface InvestigationPromptInput extends Pick<InvestigationTranscript, 
   readonly allowed: LlmUsage;
   /** Withholds the rule-based answer from the LLM, for the benchmark. */
   readonly isBlind: boolean;
+  /** Whether the reply may hold a command. */
+  readonly takesCommand?: boolean;
 }
 
 /**
@@ -34,7 +36,7 @@ const previewFactsMax = 6;
 const rejectedCharsMax = 400;
 
 export function investigationSystemPrompt(
-  { ruled, allowed }: InvestigationPromptInput,
+  { ruled, allowed, takesCommand }: InvestigationPromptInput,
   { offersTools, rejected }: PromptOptions,
 ): string {
   const turn = offersTools
@@ -44,6 +46,7 @@ export function investigationSystemPrompt(
   return promptText('investigate.md')
     .replace('{{turn}}', turn + repair)
     .replace('{{language}}', llmLanguageNames[inLanguage(ruled.language, currentLocale)])
+    .replace('{{command}}', () => (takesCommand ? `\n${promptText('answer-command.md')}` : ''))
     .replace('{{causes}}', causeKinds.join(', '));
 }
 

@@ -1,10 +1,10 @@
-import { exactLinesOf, withoutWrittenText } from './written-text.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import type { JsmConfig } from '../config/notify.ts';
 import { basicAuthHeader } from '../net/connection.ts';
 import { readSecretFile } from '../net/files.ts';
 import { assertReceiverAccepted, type OnCallService, onCallServiceNotifier } from './on-call-service.ts';
 import { joinUrlPath, sendToReceiver } from './send.ts';
+import { exactLinesOf, withoutWrittenText } from './written-text.ts';
 
 /**
  * Longer texts are truncated or rejected
@@ -46,7 +46,8 @@ export function jsmNotifier(config: JsmConfig, clusterId: string): Notifier {
 /** A description is shown as HTML, which would hide a part of a command that looks like a tag or an entity. */
 function descriptionOf(note: NotificationMessage): string {
   const whole = `${note.title}\n${note.text}`;
-  const isFaithful = whole.length <= descriptionLengthMax && !exactLinesOf(note.text).some((line) => /<\S|&#?\w/.test(line));
+  const isFaithful =
+    whole.length <= descriptionLengthMax && !exactLinesOf(note.text).some((line) => /<\S|&#?\w/.test(line));
   return isFaithful ? whole : `${note.title}\n${withoutWrittenText(note)}`.slice(0, descriptionLengthMax);
 }
 

@@ -1,7 +1,7 @@
-import { splitAtWrittenText, withoutWrittenText } from './written-text.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { deliveryFailureOf } from './failure.ts';
+import { splitAtWrittenText, withoutWrittenText } from './written-text.ts';
 
 /** A notification as a person reads it. The title and the text may quote telemetry, so they must never become markup. */
 export interface PlainMessage {
@@ -75,7 +75,8 @@ export function renderToFit<Payload>(
   if (fits(whole)) return whole;
   const [before, written] = splitAtWrittenText(message.text);
   const withWritten = (part: PlainMessage) => render({ ...part, text: `${part.text}\n${written}` });
-  const keepsWritten = written !== '' && fits(withWritten({ ...message, text: before.slice(0, summaryCharsMin) + gap }));
+  const keepsWritten =
+    written !== '' && fits(withWritten({ ...message, text: before.slice(0, summaryCharsMin) + gap }));
   return keepsWritten
     ? withoutMiddle({ ...message, text: before }, withWritten, fits)
     : withoutMiddle({ ...message, text: message.shortText }, render, fits);

@@ -1,11 +1,11 @@
-import { exactLinesOf, withoutWrittenText } from './written-text.ts';
-import { type PlainMessage, plainMessageOf, renderToFit } from './plain-message.ts';
 import type { NotificationMessage, Notifier } from '../agent/ports.ts';
 import type { OutboundSettings } from '../config/outbound.ts';
 import { readSecretFile } from '../net/files.ts';
 import { retryAfterMsOf } from '../net/responses.ts';
 import { deliveryFailureOf, ReceiverError, receiverErrorOf } from './failure.ts';
+import { type PlainMessage, plainMessageOf, renderToFit } from './plain-message.ts';
 import { sendToReceiver } from './send.ts';
+import { exactLinesOf, withoutWrittenText } from './written-text.ts';
 
 export interface SlackNotifierOptions extends OutboundSettings {
   /** Base URL of the Web API, with a trailing slash. */

@@ -1,10 +1,10 @@
-import { exactLinesOf } from './written-text.ts';
 import type { Notifier } from '../agent/ports.ts';
 import type { TeamsConfig } from '../config/message-receivers.ts';
 import { receiverErrorOf } from './failure.ts';
 import { messageNotifier, type PlainMessage, renderToFit } from './plain-message.ts';
 import { readReceiverUrl } from './secrets.ts';
 import { jsonReplyOf, sendToReceiver } from './send.ts';
+import { exactLinesOf } from './written-text.ts';
 
 /**
  * A workflow can post about 28 KB (https://learn.microsoft.com/connectors/teams/). It accepts a larger card and then

@@ -20,8 +20,9 @@ import {
 import { type FaultLine, faultLines, faultLineText } from './reporting/faults.ts';
 import { type ReportSheet, reportHeadlineMarkdown, reportSectionsMarkdown } from './reporting/sheet.ts';
 import { unattendedSections } from './reporting/unattended.ts';
-import { approveCommandLine } from './situation/offers.ts';
+import { approveUnseenCommandLine } from './situation/offers.ts';
 import { withOwnNames } from './situation/own-names.ts';
+import { writtenMarkdown, writtenPlansOf } from './written-text.ts';
 
 export interface IncidentReportScope {
   /** One incident, or null for all that were open since `fromMs`. */
@@ -145,7 +146,7 @@ function todoOf(
   const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
   const answers = waiting.map(
     ({ id, plan }) =>
-      t`Approve or reject ${id}: ${quote(withOwnNames(plan.summary, incident.namePrefix))} (${approveCommandLine(plan)})`,
+      t`Approve or reject ${id}: ${quote(withOwnNames(plan.summary, incident.namePrefix))} (${approveUnseenCommandLine(plan)})`,
   );
   if (answers.length > 0) return answers;
   const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
@@ -166,6 +167,7 @@ function incidentSection(knowledge: Knowledge, view: IncidentView, nowMs: number
   const { incident, headline, diagnosis, timeline, changedBefore, suspectChanges = [], alerts, investigation } = view;
   const startMs = incidentStartMs(knowledge, knowledge.incidents.get(incident.id)!);
   const duration = durationText((incident.resolvedAtMs ?? nowMs) - startMs);
+  const written = writtenPlansOf(knowledge, knowledge.incidents.get(incident.id)!);
   const causes = (diagnosis?.causes ?? []).map(
     (cause) =>
       t`- ${term(cause.kind)} of ${inCode(`${cause.entity.kind}/${cause.entity.id}`)}, ${confidenceLevelText(cause.confidence)}`,
@@ -181,6 +183,7 @@ function incidentSection(knowledge: Knowledge, view: IncidentView, nowMs: number
     t`Severity ${incident.severity}, ${term(incident.state)}, ${duration} since ${dateTimeText(startMs)}.`,
     ...(causes.length > 0 ? [t`Causes:`, causes.join('\n')] : []),
     ...(investigation ? listed(`${investigationHeading(investigation)}:`, investigationRows(investigation)) : []),
+    ...(written.length > 0 ? [`${t`Written by the model`}:`, writtenMarkdown(written)] : []),
     ...listed(t`What changed:`, suspectChanges),
     ...listed(
       t`Changed before:`,

@@ -1,4 +1,6 @@
 import { writtenLinesOf } from '../agent/knowledge/briefing/written-lines.ts';
+import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { Incident } from '../model/incident.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../model/plans/written-line.ts';
 import { stringWidth } from './text-width.ts';
@@ -10,6 +12,21 @@ export function optionalWrittenField(...of: Parameters<typeof writtenLinesOf>): 
   const lines = writtenLinesOf(...of);
   return lines.length === 0 ? {} : { written: renderForDisplay(lines) };
 }
+
+/** The written plans of an incident that ran or are still open, for a report. */
+export const writtenPlansOf = (
+  { decisions }: Knowledge,
+  { decisionIds }: Pick<Incident, 'decisionIds'>,
+): ShownWrittenLine[] =>
+  decisionIds.flatMap((id) => {
+    const decision = decisions.get(id);
+    const counts = decision && (decision.actions.size > 0 || id === decisionIds.at(-1));
+    return counts ? (optionalWrittenField({}, decision).written ?? []) : [];
+  });
+
+/** An indented block, in which Markdown interprets nothing. */
+export const writtenMarkdown = (lines: readonly ShownWrittenLine[]): string =>
+  writtenTerminalLines(lines, '    ', Number.POSITIVE_INFINITY).join('\n');
 
 /** Ends every row of an exact text but its last, so that a space before the break stays visible. */
 const continues = '\\';
@@ -33,7 +50,9 @@ export function writtenRows(line: ShownWrittenLine, width: number): string[] {
 /** The rows for a terminal. A line to run by hand is not wrapped, so that it can be copied. */
 export function writtenTerminalLines(lines: readonly ShownWrittenLine[], margin: string, width: number): string[] {
   return lines.flatMap((line) =>
-    writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map((row) => margin + row),
+    writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map(
+      (row) => margin + row,
+    ),
   );
 }
 

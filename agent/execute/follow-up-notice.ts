@@ -6,6 +6,7 @@ import type { AgentNotification } from '../core.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { summarizeFault } from '../knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
+import { isWrittenOfferPaged } from '../knowledge/briefing/written-offer-page.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { lastModelDecision } from '../knowledge/model-decisions.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
@@ -47,6 +48,7 @@ function laterRepairNews(knowledge: Knowledge, incident: Incident): News | null 
 /** The notice that is due about the end of an investigation, or about a repair that no page has described. */
 export function followUpNotice(knowledge: Knowledge, incident: Incident): AgentNotification | null {
   const { id, openedAtMs, title } = incident;
+  if (isWrittenOfferPaged(knowledge, incident)) return null;
   const news = laterRepairNews(knowledge, incident) ?? investigationNews(knowledge, id);
   if (news === null) return null;
   const key = `${id}-${openedAtMs}-${news.name}`;

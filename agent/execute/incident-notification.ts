@@ -14,6 +14,7 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
+import { afterRepairLines } from '../knowledge/briefing/after-repair.ts';
 import { manualRepairOf } from '../knowledge/briefing/changes.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
@@ -62,6 +63,7 @@ function resolutionLines(knowledge: Knowledge, incident: Incident, resolvedAtMs:
   return [
     templated('{0} {1}', statement('incident-is-over'), lasted),
     inOwnNames(describeEnding(knowledge, incident), namePrefix),
+    ...afterRepairLines(knowledge, incident),
   ];
 }
 

@@ -11,6 +11,7 @@ import {
   noPlanRemediationBlock,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
+import { writtenOfferPage } from '../knowledge/briefing/written-offer-page.ts';
 import {
   continuingIncidentOf,
   externalSilenceOf,
@@ -202,10 +203,19 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
   const draft = agent.proposals?.drafting.get(incident.id);
   const isWorking = draft !== undefined && draft.checking?.waitsSinceMs === undefined;
-  const note = isWorking ? null : followUpNotice(agent.knowledge, incident);
+  const page = writtenOfferPage(
+    { knowledge: agent.knowledge, inventory: agent.monitor.observedInventory },
+    incident,
+    nowMs,
+  );
+  const note = page ?? (isWorking ? null : followUpNotice(agent.knowledge, incident));
   if (note === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
   const status = pagingStatusOf(agent, incident);
-  if (status.announced !== note.key) log.requests.push({ type: 'notify', note });
+  // A page that this step has raised has the text already, and is journalled only afterwards.
+  const isRaised =
+    page !== null &&
+    log.requests.some((sent) => sent.type === 'notify' && sent.note.decisionId === page.decisionId && sent.note.rung);
+  if (status.announced !== note.key && !isRaised) log.requests.push({ type: 'notify', note });
   status.announced = note.key;
 }
 

@@ -1,6 +1,6 @@
 import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../../model/plans/written-line.ts';
-import { writtenRuns } from '../written-message.ts';
 import { type ChatForm, type ChatMessage, type ChatMessageField, type ChatTextSegments, clipText } from '../message.ts';
+import { writtenRuns } from '../written-message.ts';
 
 /* Limits and numbers of components: https://discord.com/developers/docs/components/reference */
 
@@ -86,7 +86,9 @@ interface UncutParts {
 
 /** What the model wrote and the diff come first and whole; the other lines share the rest. */
 function withDiff({ written = [], diff = [] }: UncutParts, lines: readonly string[]): string {
-  const head = [...writtenRuns(written).map(writtenText), ...diff.map(escapeMarkup)].map((line) => `${line}\n`).join('');
+  const head = [...writtenRuns(written).map(writtenText), ...diff.map(escapeMarkup)]
+    .map((line) => `${line}\n`)
+    .join('');
   return head + fitted(lines, bodyMax - head.length);
 }
 

@@ -1,7 +1,7 @@
-import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../../model/plans/written-line.ts';
-import { writtenRuns } from '../written-message.ts';
 import type { types } from '@slack/bolt';
+import { isExactText, type ShownWrittenLine, writtenLineMarks } from '../../model/plans/written-line.ts';
 import { type ChatForm, type ChatMessage, type ChatTextSegments, clipText, messagePlainText } from '../message.ts';
+import { writtenRuns } from '../written-message.ts';
 
 /*
  * Renders messages as Slack Block Kit. All text goes into `plain_text` and `rich_text` elements, which Slack shows
@@ -104,7 +104,10 @@ function writtenElement(line: ShownWrittenLine): types.RichTextBlock['elements']
   if (isExactText(line)) return { type: 'rich_text_preformatted', elements: [{ type: 'text', text }] };
   if (kind === 'claim') return { type: 'rich_text_quote', elements: [{ type: 'text', text }] };
   const style = kind === 'heading' && { style: { bold: true } };
-  return { type: 'rich_text_section', elements: [{ type: 'text', text: writtenLineMarks[kind] + text, ...style }, newline] };
+  return {
+    type: 'rich_text_section',
+    elements: [{ type: 'text', text: writtenLineMarks[kind] + text, ...style }, newline],
+  };
 }
 
 const newline = { type: 'text' as const, text: '\n' };

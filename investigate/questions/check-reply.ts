@@ -34,7 +34,9 @@ export function mergeValidatedLlmReply({ ruled, looks, playbooks, model, reply }
   }
   const parsed = parseInvestigatorReply(reply.text);
   if (parsed === undefined) return { ...ruled, model: { name: model, problem: 'REPLY_INVALID' } };
-  const claims = parsed.claims.slice(0, claimsMax).map((claim) => checkClaim(claim, looks, ruled));
+  const claims = withoutDanglingClaims(
+    parsed.claims.slice(0, claimsMax).map((claim) => checkClaim(claim, looks, ruled)),
+  );
   const cause = parsed.cause == null ? [] : [checkCause(parsed.cause, looks)];
   const causes = [...ruled.causes, ...cause.filter((one) => typeof one !== 'string')];
   const playbook = playbooks.find(
@@ -65,6 +67,21 @@ export function mergeValidatedLlmReply({ ruled, looks, playbooks, model, reply }
     ],
     model: { name: model, problem: null },
   };
+}
+
+const refersBack =
+  /^((that|this|these|those|it|its|they|their|such|so|therefore|thus|hence|also|however|as a result|because of (this|that)|the (same|former|latter))\b|(그|이|해당|이것[은이]|그것[은이]|이는|따라서|그래서|그러므로) )/i;
+
+/** A sentence that begins by referring to a dropped one would seem to refer to something else, or to nothing. */
+function withoutDanglingClaims(
+  claims: readonly (CitedSentence | SentenceRejection)[],
+): (CitedSentence | SentenceRejection)[] {
+  const kept: (CitedSentence | SentenceRejection)[] = [];
+  for (const claim of claims) {
+    const dangles = typeof claim !== 'string' && typeof kept.at(-1) === 'string' && refersBack.test(claim.text);
+    kept.push(dangles ? 'refers-to-dropped' : claim);
+  }
+  return kept;
 }
 
 function isDisputed(causes: readonly InvestigationCause[]): boolean {

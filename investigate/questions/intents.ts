@@ -131,9 +131,11 @@ export const intents: readonly Intent[] = [
     name: 'next-step',
     pattern: anyOf(
       /\bwhat (should|shall|can|do|must|would) (i|we|you) (need to |have to )?(do|fix|look|try|check|recommend|suggest|propose|need)/,
+      /\bwhat (exactly )?(should|shall|can|do|must) (i|we) (need to |have to )?(type|run|enter|paste|execute)\b|\bwhat to (type|run)\b/,
+      /\b(what|which|give|show|write|tell)\b.*\b(command|sql|statement)s?\b.*\b(fix|repair|run|type)|^(what is|give me|show me|write) the (\w+ )?(command|sql|statement)$/,
       /\bhow (do|can|should|to) (i |we )?(fix|repair|resolve|recover|mitigate|stop|get)/,
       /\bway (out|to (fix|repair|resolve|recover|mitigate))\b|\bwhat (to do|now|next)\b|\bnext steps?\b|\b(the|your) (plan|fix|recommendation|advice)\b|\b(my|our) options|\b(needs?|waiting (for|on)) (me|my|attention)|\b(i|we) (need|have) to do|\bhelps? (the )?most/,
-      /(뭘|무엇을|뭐|어떻게).*(해야|하면|하죠|고치|고쳐|해결)|다음 (단계|조치)/,
+      /(뭘|무엇을|뭐|어떻게).*(해야|하면|하죠|고치|고쳐|해결)|다음 (단계|조치)|(뭘|무엇을|무슨 명령\S*|어떤 명령\S*) ?(입력|실행|쳐)/,
     ),
     live: state.answerNextStep,
   },

@@ -10,7 +10,7 @@ import { relatedIncidents } from '../../views/query/related-incidents.ts';
 import { findIncidentByReference } from '../tools/run-tool.ts';
 import { intents } from './intents.ts';
 import { questionSubject } from './question-subject.ts';
-import { isOutageWord } from './question-words.ts';
+import { isCommandWord, isOutageWord } from './question-words.ts';
 import { type QuestionSlots, readSlots } from './slots.ts';
 
 /**
@@ -50,7 +50,7 @@ function focusOf(
   const strange =
     /\b(dns|tls|api|database|network|ingress)\b/.exec(rest)?.[0] ??
     slots.unknownWords
-      .filter((word) => !isOutageWord(word) && word !== subjectName)
+      .filter((word) => !isOutageWord(word) && !isCommandWord(word) && word !== subjectName)
       .slice(0, 3)
       .join(', ');
   const unmatched = strange !== '' && { unmatched: strange };

@@ -54,6 +54,10 @@ export const isOutageWord = (word: string): boolean =>
     word,
   );
 
+/** How people ask for a command to run. */
+export const isCommandWord = (word: string): boolean =>
+  /^(type|enter|paste|execute|exact|shell|terminal|sql|commands?|statements?)$/i.test(word);
+
 const generalKoreanSubject =
   /^(지금|현재|이제|아직|오늘|전체|전부|모두|모든|우리|어느|어떤|무슨|다$|[이그저뭐왜너]|클러스터|시스템|서비스|서버|노드|파드|인스턴스|워크로드|큐|에이전트|상태|상황|배포|승인|쿼럼|인시던트)/;
 

@@ -6,6 +6,7 @@ import {
   strictObject,
   stripLlmReasoning,
 } from '../../model/investigation/reply-json.ts';
+import { writtenCommandCharsMax } from '../../model/plans/written-repair.ts';
 
 /* JSON schema for a string in the LLM's reply. */
 
@@ -18,7 +19,7 @@ const evidence = list(text(120), 3);
  * The JSON schema of the LLM's reply. Every string and list has a maximum length, to stop a small model from repeating
  * itself endlessly.
  */
-export const investigatorReplySchema = strictObject({
+const replyFields = {
   claims: list(strictObject({ text: text(240), evidence }), 5),
   cause: orNull(
     strictObject({
@@ -30,6 +31,14 @@ export const investigatorReplySchema = strictObject({
   ),
   wouldSettle: list(text(160), 2),
   playbook: orNull(text(64)),
+};
+
+export const investigatorReplySchema = strictObject(replyFields);
+
+/** Under `llm.writesRepairs`. A server cuts a string at its bound, so an overlong command must stay long enough to be refused. */
+export const replySchemaWithCommand = strictObject({
+  ...replyFields,
+  command: orNull(strictObject({ target: text(120), script: text(writtenCommandCharsMax + 100) })),
 });
 
 /**
@@ -50,11 +59,16 @@ const confidence = z
   .transform((value) => Number.parseFloat(String(value)))
   .transform((value) => (value > 1 ? value / 100 : value));
 
+const suggestedCommand = z.object({ target: z.string(), script: z.string() });
+
+export type SuggestedCommand = z.output<typeof suggestedCommand>;
+
 const replyShape = z.object({
   claims: listOf(z.object({ text: z.string(), evidence: ids })),
   cause: z.object({ kind: z.string(), entity: z.string(), confidence, evidence: ids }).nullish().catch(null),
   wouldSettle: listOf(z.string()),
   playbook: z.string().nullish().catch(null),
+  command: suggestedCommand.nullish().catch(null),
 });
 const hasAnswer = z.union([z.object({ claims: z.array(z.unknown()).nullable() }), z.object({ cause: z.object({}) })]);
 

@@ -1,5 +1,6 @@
 import type { CauseKind } from '../incident.ts';
 import type { DisplayLanguage } from '../messages/language.ts';
+import type { ShownWrittenLine } from '../plans/written-line.ts';
 import type { ToolName } from './investigation-tools.ts';
 
 /** One result of an investigation tool. */
@@ -46,7 +47,8 @@ export interface SuggestedNextStep {
 }
 
 /** Why a sentence written by the LLM was dropped. */
-export type SentenceRejection = 'no-record' | 'value-not-in-record' | 'link-or-order' | 'not-a-valid-choice';
+export type SentenceRejection =
+  'no-record' | 'value-not-in-record' | 'link-or-order' | 'not-a-valid-choice' | 'refers-to-dropped';
 
 /** LLM usage, or a budget for it. A step is one request; cost is in the currency of the configured prices. */
 export interface LlmUsage {
@@ -96,6 +98,8 @@ export interface InvestigationAnswer {
   readonly causes: readonly InvestigationCause[];
   readonly sure: 'sure' | 'likely' | 'unsure' | 'disputed';
   readonly wouldSettle: readonly string[];
+  /** The commands and settings that the model wrote, with their warnings. Show all of the lines or none. */
+  readonly written?: readonly ShownWrittenLine[];
   readonly nextSteps: readonly SuggestedNextStep[];
   /** The answer draws on text that needs extra permission to read, such as logs. */
   readonly isRestricted: boolean;

@@ -47,7 +47,8 @@ export function askScreenLines(
       ...trail.map((text) => detailBlockRow(0, styledSpan(text, 'dim'))),
     ],
   };
-  const parts = (answer === null ? [] : answerParts(answer)).map(({ heading, rows }) => ({
+  const parts = (answer === null ? [] : answerParts(answer)).map(({ heading, rows, written }) => ({
+    written,
     title: heading.toUpperCase(),
     rows: rows.flatMap((one) => rowsOf(one, view.columns)),
   }));

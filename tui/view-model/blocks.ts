@@ -1,4 +1,5 @@
 import { t } from '../../model/messages/language.ts';
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { TuiDisplayOptions } from './glyphs.ts';
 import { navigationKeysText } from './keymap.ts';
 import {
@@ -11,6 +12,7 @@ import {
   type TextSpan,
   wrapText,
 } from './text.ts';
+import { writtenScreenLines } from './written-dialog.ts';
 
 /** One row of a block. Text that is too long wraps with the given indent. */
 export interface DetailBlockRow {
@@ -22,6 +24,8 @@ export interface DetailBlockRow {
 export interface DetailBlock {
   readonly title: string;
   readonly rows: readonly DetailBlockRow[];
+  /** What the model wrote. It follows the rows, and is wrapped without losing a character. */
+  readonly written?: readonly ShownWrittenLine[] | undefined;
 }
 
 export function detailBlockRow(indent: number, ...parts: readonly (string | TextSpan)[]): DetailBlockRow {
@@ -52,7 +56,11 @@ export function visibleScrolledLines(
 
 /** Renders a block as lines of at most `width` cells. */
 export function detailBlockLines(block: DetailBlock, width: number, view: TuiDisplayOptions): ScreenLine[] {
-  return [titleLine(block.title, width, view), ...rowLines(block.rows, width)];
+  return [
+    titleLine(block.title, width, view),
+    ...rowLines(block.rows, width),
+    ...writtenScreenLines(block.written ?? [], width - 1, ' '),
+  ];
 }
 
 export const rowLines = (rows: readonly DetailBlockRow[], width: number): ScreenLine[] =>

@@ -1,4 +1,3 @@
-import { dialogWidth, writtenPageOf } from './written-dialog.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { feedbackButtonTexts, feedbackLabels, feedbackPrompt } from '../../model/incidents/feedback-labels.ts';
@@ -30,6 +29,7 @@ import {
 } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 import type { ConfirmDialog, UiState } from './ui-state.ts';
+import { dialogWidth, writtenPageOf } from './written-dialog.ts';
 
 /*
  * Confirmation dialogs. Each opens on "Not now"; approving then needs the incident's id and rejecting needs a

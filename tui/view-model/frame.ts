@@ -1,4 +1,3 @@
-import { columnsMin, rowsMin } from './written-dialog.ts';
 import { t } from '../../model/messages/language.ts';
 import { sum } from '../../model/statistics.ts';
 import { askScreenLines } from './ask-screen.ts';
@@ -33,6 +32,7 @@ import { clipLine, fitToWidth, type ScreenLine, screenLine, styledSpan, wrapScre
 import type { UiSnapshot } from './ui-snapshot.ts';
 import { currentRoute, type UiState } from './ui-state.ts';
 import { workLines } from './work-lines.ts';
+import { columnsMin, rowsMin } from './written-dialog.ts';
 
 /** The current screen's panels, filtered and sorted; empty for text screens. */
 export function currentPanels(snapshot: UiSnapshot, ui: UiState, view: TuiDisplayOptions): FilteredSortedPanel[] {
@@ -102,7 +102,8 @@ export function renderTuiFrame(snapshot: UiSnapshot, ui: UiState, view: TuiDispl
     .map((row) => clipLine(view.glyphs === asciiGlyphs ? withAsciiArrows(row) : row, view.columns));
 }
 
-const withAsciiArrows = (row: ScreenLine) => row.map((span) => (span.isExact ? span : { ...span, text: span.text.replaceAll('→', '>') }));
+const withAsciiArrows = (row: ScreenLine) =>
+  row.map((span) => (span.isExact ? span : { ...span, text: span.text.replaceAll('→', '>') }));
 
 function footLines(
   panels: readonly FilteredSortedPanel[],

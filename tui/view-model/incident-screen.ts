@@ -148,14 +148,17 @@ function briefingBlocks(id: IncidentId, snapshot: UiSnapshot, ui: UiState): Deta
   if (incident === undefined) return [];
   const { steps, ...briefing } = shownView(ui).briefing ?? briefingOf(snapshot, incident);
   // Keys take the place of the agent's commands.
-  const keyed = steps.map((step) => ({ ...step, commands: step.commands.filter(({ kind }) => kind === 'shell') }));
+  const keyed = steps.map(({ written: _, ...step }) => ({
+    ...step,
+    commands: step.commands.filter(({ kind }) => kind === 'shell'),
+  }));
   const lines = briefingLines({ ...briefing, steps: keyed, chart: null }, { width: Infinity, blocksMax: 1 });
   const rows = lines.map((line) => {
     const [margin = ''] = /^.*? {2,}/.exec(line) ?? [];
     return labelledRow(styledSpan(margin, 'strong'), line.slice(margin.length));
   });
   const modelCause = investigationCauseLines(shownView(ui).investigation).map((line) => detailBlockRow(1, line));
-  return [{ title: t`SUMMARY`, rows: [...modelCause, ...rows] }];
+  return [{ title: t`SUMMARY`, rows: [...modelCause, ...rows], written: steps.flatMap(({ written = [] }) => written) }];
 }
 
 /** Blocks for preceding changes and external alerts; empty blocks are omitted. */

@@ -1,4 +1,3 @@
-import { writtenScreenLines } from './written-dialog.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { buildApprovalCard } from '../../views/approval-card/approval-card.ts';
@@ -20,6 +19,7 @@ import { seriesChartLines } from './series-chart.ts';
 import { fitToWidth, type ScreenLine, type SpanStyle, screenLine, styledSpan, wrapScreenLine } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 import { currentRoute, type UiState } from './ui-state.ts';
+import { writtenScreenLines } from './written-dialog.ts';
 
 /** On a shorter terminal the lines of a row run on, which leaves room for the chart. */
 const compactBelowRows = 32;
@@ -34,7 +34,9 @@ export function planScreenLines(snapshot: UiSnapshot, ui: UiState, view: TuiDisp
   const read = shownView(ui).card;
   const card = read?.folded.planHash === decision.plan.planHash ? read : buildApprovalCard(snapshot, id)!;
   const isAsking = card.expiresAtMs !== null && decision.approval?.state === 'requested';
-  const state = isAsking ? t`${shortDuration(card.expiresAtMs! - nowMs)} left` : decisionStateText(decisionView(knowledge, id)!);
+  const state = isAsking
+    ? t`${shortDuration(card.expiresAtMs! - nowMs)} left`
+    : decisionStateText(decisionView(knowledge, id)!);
   const title = screenLine(
     styledSpan(` ${card.title}`, 'title'),
     ['', ...riskTexts(card), ''].join('   '),

@@ -1,4 +1,3 @@
-import { reduceWrittenKey } from './written-dialog.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -30,6 +29,7 @@ import { applyEditKey, lineText } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
 import { currentRoute, navigateToRoute, routeKey, type UiState } from './ui-state.ts';
 import { openAdopt, openAnswer, openHold, runSharedCommand } from './writes.ts';
+import { reduceWrittenKey } from './written-dialog.ts';
 
 /** Pure reducer for one key press: returns the next UI state and at most one effect. */
 export function reduceKeyPress(

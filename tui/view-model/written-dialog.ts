@@ -64,7 +64,11 @@ function pageOf({ question, reading }: ConfirmDialog, snapshot: UiSnapshot, view
 }
 
 /** The rows that are on the screen, and a line that says where they are; null for any other dialog. */
-export function writtenPageOf(dialog: ConfirmDialog, snapshot: UiSnapshot, view: TuiDisplayOptions): ScreenLine[] | null {
+export function writtenPageOf(
+  dialog: ConfirmDialog,
+  snapshot: UiSnapshot,
+  view: TuiDisplayOptions,
+): ScreenLine[] | null {
   const page = pageOf(dialog, snapshot, view);
   if (page === null) return null;
   const { rows, top, height, isAllShown } = page;
@@ -88,7 +92,15 @@ export function reduceWrittenKey(
   const { rows, top, height, layout, isAllShown } = page;
   if (key === 'enter' && dialog.buttons[dialog.focus] === 'Approve' && !isAllShown)
     return { ...dialog, typing: null, error: t`read the whole text first; nothing was sent` };
-  const moves: Record<string, number> = { j: 1, k: -1, down: 1, up: -1, space: height, pagedown: height, pageup: -height };
+  const moves: Record<string, number> = {
+    j: 1,
+    k: -1,
+    down: 1,
+    up: -1,
+    space: height,
+    pagedown: height,
+    pageup: -height,
+  };
   if (dialog.typing !== null || !Object.hasOwn(moves, key)) return null;
   if (view.columns < columnsMin || view.rows < rowsMin) return dialog;
   const next = Math.max(0, Math.min(rows.length - height, top + moves[key]!));

@@ -7,6 +7,7 @@ import type {
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import type { DisplayLanguage } from '../../model/messages/language.ts';
 import { currentDisplayLanguage, inLanguage, t, translated } from '../../model/messages/language.ts';
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import { failureSparkline } from '../breaks-next/sparkline.ts';
 import type { UpcomingFailureChart } from '../breaks-next/types.ts';
 
@@ -19,6 +20,8 @@ export function answerLanguage(question: string): DisplayLanguage {
 export interface AnswerPart {
   readonly heading: string;
   readonly rows: readonly AnswerRow[];
+  /** What the model wrote, in place of rows. Show all of the lines or none. */
+  readonly written?: readonly ShownWrittenLine[];
 }
 
 export interface AnswerRow {
@@ -64,15 +67,22 @@ const summarySection = ({ incidentId, rows }: AnswerSummary): AnswerPart => ({
   })),
 });
 
+export const writtenPart = (written: readonly ShownWrittenLine[]): AnswerPart => ({
+  heading: t`Written by the model`,
+  rows: [],
+  written,
+});
+
 export function answerParts(answer: InvestigationAnswer): AnswerPart[] {
-  const { summary, claims, language } = answer;
+  const { summary, claims, language, written } = answer;
   const shown = summary?.standsAlone ? claims.filter(({ from }) => from === 'model') : claims;
-  return inLanguage(language, () => [
+  return inLanguage(language, (): AnswerPart[] => [
     ...(summary ? [summarySection(summary)] : []),
     ...answerClaimSections({ claims: shown, language }),
     { heading: translated(words.headings.sure), rows: confidenceLines(answer).map((text) => ({ text })) },
+    ...(written ? [writtenPart(written)] : []),
     { heading: translated(words.headings.next), rows: answer.nextSteps },
-  ]).filter(({ rows }) => rows.length > 0);
+  ]).filter((part) => part.rows.length > 0 || part.written);
 }
 
 /** The rows of `answer` that were not already in the `earlier` answer. */
@@ -83,8 +93,8 @@ export function newAnswerParts(earlier: InvestigationAnswer | null, answer: Inve
       : answerParts(earlier).flatMap(({ heading, rows }) => rows.map((row) => heading + answerRowText(row))),
   );
   return answerParts(answer)
-    .map(({ heading, rows }) => ({ heading, rows: rows.filter((row) => !read.has(heading + answerRowText(row))) }))
-    .filter(({ rows }) => rows.length > 0);
+    .map((part) => ({ ...part, rows: part.rows.filter((row) => !read.has(part.heading + answerRowText(row))) }))
+    .filter(({ rows, written }) => rows.length > 0 || (written && !earlier?.written));
 }
 
 function confidenceLines({ sure, causes, wouldSettle, dropped, model, foundNothing }: InvestigationAnswer): string[] {

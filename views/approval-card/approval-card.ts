@@ -1,5 +1,3 @@
-import { optionalWrittenField } from '../written-text.ts';
-import { isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
 import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
 import { type FaultSummary, inOwnersNames } from '../../agent/knowledge/briefing/summary.ts';
@@ -21,6 +19,7 @@ import { needsConfirmation } from '../../model/plans/confirmation.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
 import { hasUndoStep } from '../../model/plans/moves.ts';
 import { planTitleOf, someNamesOf } from '../../model/plans/plan-title.ts';
+import { isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { entityDisplayName, formatAction, percentText } from '../../model/text.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { rolloutOfApproval } from '../approvals.ts';
@@ -38,6 +37,7 @@ import { impactsOfIncident } from '../situation/impacts.ts';
 import { type SituationApi, type SituationSources, situationSourcesOf } from '../situation/sources.ts';
 import { stepOfDecision } from '../situation/steps.ts';
 import { planTitle, someNames } from '../situation/titles.ts';
+import { optionalWrittenField } from '../written-text.ts';
 import { changeLines, declarationLines } from './changes.ts';
 import { effectChart, expectLines, waitingLines } from './effect.ts';
 import type { ApprovalCard, CardRow } from './types.ts';
@@ -235,7 +235,9 @@ const outputLinesMax = 12;
 
 /** What the owner's actions and the model's commands printed. The knowledge holds only what its reader may inspect. */
 function outputLines({ actions, plan }: Decision): string[] {
-  const lines = [...actions.values()].flatMap(({ spec, evidence }) => ((isCustomAction(spec) || spec.name === 'command.run') && evidence?.text) || []);
+  const lines = [...actions.values()].flatMap(
+    ({ spec, evidence }) => ((isCustomAction(spec) || spec.name === 'command.run') && evidence?.text) || [],
+  );
   if (lines.length <= outputLinesMax) return lines;
   return [...lines.slice(0, outputLinesMax), `… homeostat incident show ${plan.incidentId}`];
 }

@@ -1,10 +1,10 @@
-import { writtenTerminalLines } from '../written-text.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
 import { amountText, roughDuration } from '../situation/chart.ts';
 import { blockLines, type TextLayout } from '../situation/text.ts';
 import type { SituationChart } from '../situation/types.ts';
+import { writtenTerminalLines } from '../written-text.ts';
 import type { ApprovalCard } from './types.ts';
 
 const margin = ' '.repeat(13);

@@ -1,5 +1,5 @@
-import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { OfferedCommand, SituationChart, StepBlock } from '../situation/types.ts';
 
 /** What a person needs in order to answer for a plan. All texts are in the reader's language. */

@@ -31,6 +31,10 @@ function markupOf(value: Inserted): string {
 /** Escapes a text, and keeps its spaces as they are. */
 export function exactHtml(text: string): Html {
   return new Html(
-    escapeForDisplay(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;'),
+    escapeForDisplay(text)
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+      .replaceAll('"', '&quot;'),
   );
 }

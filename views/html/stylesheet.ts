@@ -100,6 +100,11 @@ svg .number { fill: var(--paper); stroke: none; font-weight: 600 }
 details { margin-top: 1.5rem; border-top: 1px solid var(--line) }
 summary { cursor: pointer; padding: .625rem 0 }
 ul li { padding: .25rem 0 }
+.written { overflow-wrap: anywhere }
+.written .is-heading { margin-top: .75rem; font-weight: 600 }
+.written .is-warning::before { content: "! " }
+.written blockquote { margin: .25rem 0; padding-left: .75rem; border-left: 3px dotted var(--line); font-style: italic }
+.written code { display: block; padding-left: calc(.5rem + 2ch); text-indent: -2ch; border-left: 3px solid; white-space: break-spaces; font-variant-ligatures: none; direction: ltr; unicode-bidi: bidi-override }
 .log { white-space: pre-wrap; font: .75rem/1.6 ui-monospace, Menlo, "DejaVu Sans Mono", monospace; padding-bottom: 1rem }
 
 @media (max-width: 45rem) {

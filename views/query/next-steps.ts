@@ -11,7 +11,7 @@ import { isPageOnlyPlan } from '../../model/plan.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { decisionState } from '../decision.ts';
 import { incidentPages } from '../sent-pages.ts';
-import { approveCommandLine } from '../situation/offers.ts';
+import { approveUnseenCommandLine } from '../situation/offers.ts';
 import { decisionStepsText } from './related-incidents.ts';
 import { sanitizeText } from './sanitize.ts';
 import { incidentCause, incidentDecisions } from './similar-incidents.ts';
@@ -42,7 +42,7 @@ export function nextStepsForOpenIncident(
     if (state === 'waiting-approval')
       steps.push({
         text: sanitizeText(words.approve(decisionStepsText(remediation))),
-        command: approveCommandLine(remediation.plan),
+        command: approveUnseenCommandLine(remediation.plan),
       });
     else if (state.startsWith('would-'))
       add(words.reviewDenied(decisionStepsText(remediation)), `why ${remediation.id}`);

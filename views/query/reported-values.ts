@@ -1,6 +1,6 @@
-import type { Action } from '../../model/action.ts';
 import { journalIndexes } from '../../agent/knowledge/journal-index.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { Action } from '../../model/action.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import type { JournalRow } from '../../model/record.ts';
 import type { AgentApi } from '../agent-api.ts';
@@ -30,7 +30,9 @@ export function rowReadBy(reader: ReadAccess, row: JournalRow): JournalRow {
 }
 
 function decisionsReadBy(reader: ReadAccess, { decisions }: Knowledge): Knowledge['decisions'] {
-  const hidden = decisions.values().filter(({ actions }) => actions.values().some((one) => !mayReadOutput(reader, one)));
+  const hidden = decisions
+    .values()
+    .filter(({ actions }) => actions.values().some((one) => !mayReadOutput(reader, one)));
   const copies = hidden.toArray().map((decision) => {
     const actions = new Map([...decision.actions].map(([id, action]) => [id, actionReadBy(reader, action)]));
     return [decision.id, { ...decision, actions }] as const;

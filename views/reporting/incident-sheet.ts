@@ -14,6 +14,7 @@ import { collapsibleListHtml, type KeyFigure } from '../html/html-report.ts';
 import { type IncidentTimeline, incidentTimeline, timelineEventList } from '../html/incident-timeline.ts';
 import { investigationSection } from '../html/investigation-section.ts';
 import { lineChartSvg } from '../html/line-chart.ts';
+import { writtenHtml } from '../html/written-text.ts';
 import { incidentView } from '../incident.ts';
 import type { InvestigationView } from '../investigation.ts';
 import { operatorActivity } from '../operator-activity.ts';
@@ -23,6 +24,7 @@ import { incidentDecisions, similarIncidents } from '../query/similar-incidents.
 import { incidentPages } from '../sent-pages.ts';
 import { completedActionText } from '../short-descriptions.ts';
 import { withOwnNames } from '../situation/own-names.ts';
+import { writtenPlansOf } from '../written-text.ts';
 import type { IncidentAnnex, IncidentChart } from './annex.ts';
 import { longTermRecommendations } from './recommendations.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, reportSectionHtml, reportSheetHtml } from './sheet.ts';
@@ -145,12 +147,14 @@ function bodyOf(input: IncidentSheetInput, sheet: ReportSheet): Html[] {
   const view = incidentView(knowledge, incident.id, nowMs)!;
   const timeline = incidentTimeline(knowledge, view);
   const entries = view.timeline.map(({ atMs, text }) => `${formatTimeOfDay(atMs)}  ${text}`);
+  const written = writtenPlansOf(knowledge, incident);
   const explanation = sheet.parts.filter(({ heading }) => heading === t`Explanation`);
   return [
     ...explanation.map(reportSectionHtml),
     ...investigationSection(input.investigation),
     chart === null ? html`<h2>${t`How it happened`}</h2>` : chartFigure(chart, timeline),
     timelineEventList(timeline),
+    ...(written.length > 0 ? [html`<h2>${t`Written by the model`}</h2>${writtenHtml(written)}`] : []),
     ...(draft === null ? [] : [draftSection(draft)]),
     ...sheet.parts
       .filter((part) => part.heading !== draftHeading() && !explanation.includes(part))

@@ -1,4 +1,3 @@
-import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { explainRemediationBlock } from '../../agent/knowledge/blocked-by.ts';
 import {
   canOverrideIncident,
@@ -7,10 +6,11 @@ import {
 } from '../../agent/knowledge/blocks.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { t } from '../../model/messages/language.ts';
-import { renderForDisplay } from '../../model/messages/render.ts';
+import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
 import { chooserOf } from '../../model/plans/chooser.ts';
 import { needsConfirmation } from '../../model/plans/confirmation.ts';
+import { isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { offerAgainCommand } from '../options.ts';
 import type { SituationSources } from './sources.ts';
 import type { OfferedCommand, StepBlock } from './types.ts';
@@ -65,6 +65,12 @@ export function approveCommandLine({
   const confirm = needsConfirmation(risk) && !isWrittenPlan({ steps }) ? ` --confirm ${id}` : '';
   return `homeostat approve ${id} --plan ${planHash.slice(0, 12)}${confirm}`;
 }
+
+/** For a text that does not show the plan. A written plan is named without its hash, so the command shows it first. */
+export const approveUnseenCommandLine = (plan: Plan | Rendered<Plan>): string =>
+  plan.steps.some(({ action }) => isWrittenAction(action.name))
+    ? `homeostat approve ${plan.decisionId}`
+    : approveCommandLine({ decisionId: plan.decisionId, planHash: plan.planHash, risk: plan.risk });
 
 export const usableCommands = ({ mayUse }: SituationSources, commands: readonly OfferedCommand[]): OfferedCommand[] =>
   commands.filter(({ cli }) => mayUse?.(cli) ?? true);

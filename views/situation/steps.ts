@@ -1,4 +1,3 @@
-import { optionalWrittenField } from '../written-text.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -26,6 +25,7 @@ import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
 import { otherOptionsOf } from '../options.ts';
 import { rolloutApprovalSummary } from '../rollout-text.ts';
+import { optionalWrittenField } from '../written-text.ts';
 import { awaitsProof } from './awaits-proof.ts';
 import { helpsText, restoredGroups, sparedMsOf, withoutOutdatedRehearsal } from './benefit.ts';
 import { faultKey } from './causes.ts';

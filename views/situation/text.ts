@@ -1,8 +1,8 @@
-import { writtenTerminalLines } from '../written-text.ts';
 import { t } from '../../model/messages/language.ts';
 import { formatTimeWithZone, percentText } from '../../model/text.ts';
 import { approvalSubjectId, commandByIncident } from '../approval-confirmation.ts';
 import { hanging, padToWidth } from '../plain-text.ts';
+import { writtenTerminalLines } from '../written-text.ts';
 import { roughDuration } from './chart.ts';
 import type { NextStep, SituationCause, SituationImpact, StepBlock } from './types.ts';
 

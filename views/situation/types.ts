@@ -1,6 +1,6 @@
-import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 import type { DecisionId, EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
+import type { ShownWrittenLine } from '../../model/plans/written-line.ts';
 
 /** What every front end shows first. All texts are in the reader's language, and all lists have the worst first. */
 export interface Situation {

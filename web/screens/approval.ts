@@ -1,9 +1,9 @@
-import { writtenHtml } from '../../views/html/written-text.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
 import type { ApprovalCard, CardRow } from '../../views/approval-card/types.ts';
 import { approvalSubjectId, confirmationPattern } from '../../views/approval-confirmation.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { writtenHtml } from '../../views/html/written-text.ts';
 import { rolloutTimeText } from '../../views/rollout-text.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { situationChartHtml } from './charts.ts';

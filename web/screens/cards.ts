@@ -1,4 +1,3 @@
-import { writtenHtml } from '../../views/html/written-text.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -7,6 +6,7 @@ import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
 import { approvalSubjectId } from '../../views/approval-confirmation.ts';
 import { rolloutOfApproval } from '../../views/approvals.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { writtenHtml } from '../../views/html/written-text.ts';
 import { withModelsReason } from '../../views/investigation.ts';
 import { incidentPages } from '../../views/sent-pages.ts';
 import type { NextStep, OfferedCommand, StepBlock } from '../../views/situation/types.ts';

@@ -3,6 +3,7 @@ import { t } from '../../model/messages/language.ts';
 import { type AnswerRow, answerParts } from '../../views/answers/answer-parts.ts';
 import { orderExamples } from '../../views/commands/order-wording.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { writtenHtml } from '../../views/html/written-text.ts';
 import type { LogsView } from '../../views/logs.ts';
 import { typedCommand } from '../../views/usable-commands.ts';
 import { headlineHtml, listHtml, matchesSearch, type WebScreenProps } from './screen.ts';
@@ -29,7 +30,7 @@ export function logsScreen({ about }: WebScreenProps): Html {
 export function answerHtml(answer: InvestigationAnswer): Html {
   const row = ({ lead, text, evidence = [], command }: AnswerRow) =>
     html`${lead ?? null} ${text} <small>${evidence.map((id) => (/^INC-\d+$/.test(id) ? html`<a href="/stories/${id}">${id}</a>` : html`${id}`))}</small> ${command ? html`<code>${typedCommand(command, 'web') ?? command}</code>` : null}`;
-  return html`<h2>${answer.answer}</h2>${answerParts(answer).map(({ heading, rows }) => html`<h3>${heading}</h3>${listHtml(rows.map(row))}`)}`;
+  return html`<h2>${answer.answer}</h2>${answerParts(answer).map(({ heading, rows, written }) => html`<h3>${heading}</h3>${writtenHtml(written)}${listHtml(rows.map(row))}`)}`;
 }
 
 export function logsHtml({ tails, leftOut, problem }: LogsView, filter: string): Html {

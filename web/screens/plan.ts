@@ -1,4 +1,3 @@
-import { writtenHtml } from '../../views/html/written-text.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { recall } from '../../views/agent-api.ts';
@@ -6,6 +5,7 @@ import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
 import { deniedOrderHints } from '../../views/commands/reply.ts';
 import { decisionView } from '../../views/decision.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import { writtenHtml } from '../../views/html/written-text.ts';
 import { requestProgressOf } from '../../views/request-progress.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { stepOfDecision } from '../../views/situation/steps.ts';

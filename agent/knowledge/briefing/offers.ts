@@ -1,16 +1,16 @@
-import { isWholeOnPage } from './written-page.ts';
-import { writtenLinesOf } from './written-lines.ts';
-import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
-import { shortPlanHash } from '../../../model/plans/written-line.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { confirmedApprovalCommand, needsConfirmation } from '../../../model/plans/confirmation.ts';
 import { planTitleOf } from '../../../model/plans/plan-title.ts';
+import { shortPlanHash } from '../../../model/plans/written-line.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { lastDecision } from '../blocks.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
+import { writtenLinesOf } from './written-lines.ts';
+import { isWholeOnPage } from './written-page.ts';
 
 const requestsOf = ({ decisions }: Knowledge, incidentId: string): Decision[] => [
   ...decisions

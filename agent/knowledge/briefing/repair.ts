@@ -1,6 +1,3 @@
-import { writtenPageLines } from './written-page.ts';
-import { writtenLinesOf } from './written-lines.ts';
-import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
@@ -10,6 +7,7 @@ import { diffLines, diffTooLong, patchLines } from '../../../model/patches/patch
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { planTitleOf, someNamesOf } from '../../../model/plans/plan-title.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { percentText } from '../../../model/text.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
@@ -17,6 +15,8 @@ import type { Decision } from '../knowledge.ts';
 import { fieldLines } from './changes.ts';
 import { isDangerCheck } from './dangers.ts';
 import { distinctLines } from './plain-words.ts';
+import { writtenLinesOf } from './written-lines.ts';
+import { writtenPageLines } from './written-page.ts';
 
 export interface RepairSummary {
   /** Such as `Undo the change of DATABASE_URL in web`. */

@@ -65,5 +65,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
 /** The rows as the lines of a page or a notice. Every danger has its label. */
 export const summaryLines = (rows: readonly SummaryRow[]): Statement[] =>
   rows.flatMap(({ key, label, lines }) =>
-    lines.map((why, index) => key === 'danger' || (index === 0 && key !== 'written') ? statement('about', { what: label, why }) : why),
+    lines.map((why, index) =>
+      key === 'danger' || (index === 0 && key !== 'written') ? statement('about', { what: label, why }) : why,
+    ),
   );

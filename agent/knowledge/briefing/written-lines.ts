@@ -47,12 +47,10 @@ export function writtenLinesOf(scope: Scope, decision: Pick<Decision, 'plan' | '
 }
 
 /** The lines of a command that the model wrote in an answer. No plan carries it, so nothing can approve it. */
-export function suggestedCommandLines(scope: Scope, target: EntityRef, script: string): WrittenLine[] {
+export function suggestedCommandLines(scope: Scope, target: EntityRef, command: PreparedCommand): WrittenLine[] {
   return [
-    heading(phrase('The language model wrote this command for {0}. It is unverified, and the agent will not run it.'), target.id),
-    exact('command', script),
-    ...lookAlikeWarning([script]),
-    dataLine(scope, target),
+    heading(phrase('The language model wrote this command for its answer. It is unverified.')),
+    ...commandLines(command, templated(phrase('Command')), true).toSpliced(2, 0, dataLine(scope, target)),
     warning(noUndo),
     warning(readLogs),
   ];
@@ -89,14 +87,21 @@ function commandLines(command: PreparedCommand, number: Statement, isByHand: boo
       : heading(phrase('{0}: run in container {1}, as user {2}'), number, container, runsAs),
     exact('command', script),
     ...lookAlikeWarning([script]),
-    ...(inCopy ? [fact(phrase('The container cannot start. The copy writes to its real volumes, and is then removed.'))] : []),
+    ...(inCopy
+      ? [fact(phrase('The container cannot start. The copy writes to its real volumes, and is then removed.'))]
+      : []),
     ...(isByHand && byHand !== null && fitsOnDisplay(byHand)
-      ? [fact(phrase('The agent may not run it. If you agree with it, run it yourself:')), exact('by-hand', byHand)]
+      ? [fact(phrase('The agent will not run it. If you agree with it, run it yourself:')), exact('by-hand', byHand)]
       : []),
   ];
 }
 
-function settingLines(setting: PreparedSetting, target: EntityRef, number: Statement, data: WrittenLine): WrittenLine[] {
+function settingLines(
+  setting: PreparedSetting,
+  target: EntityRef,
+  number: Statement,
+  data: WrittenLine,
+): WrittenLine[] {
   const { edit, diff, container, workloadIds, runsCode, source } = setting;
   const place = container === null ? target.id : templated(phrase('{0}, container {1}'), target.id, container);
   const others = workloadIds.filter((id) => id !== target.id);
@@ -107,7 +112,11 @@ function settingLines(setting: PreparedSetting, target: EntityRef, number: State
     ...diff.map((line) => exact('diff', line)),
     ...lookAlikeWarning(diff.filter((line) => line.startsWith('+'))),
     ...(runsCode
-      ? [warning(phrase('This setting runs code, so it can do whatever a command can. What the code does has no undo.'))]
+      ? [
+          warning(
+            phrase('This setting runs code, so it can do whatever a command can. What the code does has no undo.'),
+          ),
+        ]
       : []),
     data,
     ...costLines(setting, target.id),
@@ -121,7 +130,8 @@ function costLines({ applies, discards }: PreparedSetting, id: string): WrittenL
   if (applies === 'nothing') return [fact(phrase('Nothing restarts; {0} must read the file again.'), id)];
   if (applies === 'restart') return [fact(phrase('{0} restarts, which interrupts its work in progress.'), id)];
   const recreated = fact(phrase('{0} is created again, which interrupts its work in progress.'), id);
-  if (discards === null) return [recreated, warning(phrase('That loses every file that it wrote outside its volumes.'))];
+  if (discards === null)
+    return [recreated, warning(phrase('That loses every file that it wrote outside its volumes.'))];
   return discards.length === 0
     ? [recreated]
     : [recreated, warning(phrase('That loses these files outside its volumes: {0}'), someNamesOf(discards))];
@@ -129,7 +139,8 @@ function costLines({ applies, discards }: PreparedSetting, id: string): WrittenL
 
 /** Unless the inventory shows otherwise, a target counts as holding data. */
 function dataLine({ inventory }: Scope, target: EntityRef): WrittenLine {
-  const id = target.kind === 'instance' ? inventory?.instances.find((one) => one.id === target.id)?.workloadId : target.id;
+  const id =
+    target.kind === 'instance' ? inventory?.instances.find((one) => one.id === target.id)?.workloadId : target.id;
   const workload = inventory?.workloads.find((one) => one.id === id);
   const volumes = [...(workload?.dataVolumes ?? []), ...(workload?.sharedVolumes ?? [])];
   if (volumes.length > 0) return fact(phrase('{0} holds data, in {1}.'), target.id, someNamesOf([...new Set(volumes)]));
@@ -168,9 +179,15 @@ function warningsOf(plan: Plan): WrittenLine[] {
 function claimsOf({ proposal }: Plan): WrittenLine[] {
   const { purposes = [], mayLose = '' } = proposal?.written ?? {};
   // A double quote would end the quotation.
-  const quoted = (text: string) => `"${text.replace(/["“”＂]/g, "'").replace(/\s+/g, ' ').trim()}"`;
+  const quoted = (text: string) =>
+    `"${text
+      .replace(/["“”＂]/g, "'")
+      .replace(/\s+/g, ' ')
+      .trim()}"`;
   const claims = [
-    ...purposes.flatMap((text, index) => (text ? claim(phrase('Purpose of step {0}: {1}'), index + 1, quoted(text)) : [])),
+    ...purposes.flatMap((text, index) =>
+      text ? claim(phrase('Purpose of step {0}: {1}'), index + 1, quoted(text)) : [],
+    ),
     ...(mayLose.trim() === '' ? [] : [claim(phrase('May be lost: {0}'), quoted(mayLose))]),
   ];
   return claims.length === 0

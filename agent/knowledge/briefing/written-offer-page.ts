@@ -46,8 +46,13 @@ export function writtenOfferPage(
   if (isTold) return null;
   const { severity, rung, to } = pages.at(-1)!.note;
   const summary = summarizeFault({ ...scope, nowMs }, { incident: undefined, decision });
-  const waiting = isReadingPlan(plan) ? phrase('A request to read for {0} awaits approval') : phrase('A repair for {0} awaits approval');
-  const news = templated(approval === null ? phrase('There is a repair for {0} that the agent may not run') : waiting, incident.id);
+  const waiting = isReadingPlan(plan)
+    ? phrase('A request to read for {0} awaits approval')
+    : phrase('A repair for {0} awaits approval');
+  const news = templated(
+    approval === null ? phrase('There is a repair for {0} that the agent may not run') : waiting,
+    incident.id,
+  );
   return {
     key: `${incident.id}-${incident.openedAtMs}-${id}-written`,
     severity: Math.min(severity, incident.severity) as Incident['severity'],

@@ -18,7 +18,12 @@ export const isWholeOnPage = (lines: readonly WrittenLine[]): boolean =>
 
 /** The lines of a written plan for a page or a notice: all of them, or a pointer to its card. */
 export function writtenPageLines(lines: readonly WrittenLine[], { decisionId }: Pick<Plan, 'decisionId'>): Statement[] {
-  const pointer = templated(phrase('This message cannot hold the whole text. Read it with: {0}'), `homeostat why ${decisionId}`);
+  const pointer = templated(
+    phrase('This message cannot hold the whole text. Read it with: {0}'),
+    `homeostat why ${decisionId}`,
+  );
   if (!isWholeOnPage(lines)) return [pointer];
-  return lines.map((line) => (reachesPageWhole(line) ? templated('{0}{1}', writtenLineMarks[line.kind], line.text) : pointer));
+  return lines.map((line) =>
+    reachesPageWhole(line) ? templated('{0}{1}', writtenLineMarks[line.kind], line.text) : pointer,
+  );
 }

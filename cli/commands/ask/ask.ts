@@ -14,6 +14,7 @@ import {
   newAnswerParts,
   toolCallProgressText,
 } from '../../../views/answers/answer-parts.ts';
+import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, responseBodyOrThrow, streamFromDaemon } from '../../daemon-client.ts';
 import { withLocalInvestigator } from '../../investigations.ts';
@@ -23,6 +24,7 @@ import {
   exitCodes,
   notFoundError,
   printResult,
+  textLayoutOf,
   textOption,
   usageError,
 } from '../../io.ts';
@@ -40,7 +42,7 @@ export async function askCommand(io: CliIo, args: readonly string[], options: Cl
   let shown: InvestigationAnswer | null = null;
   const onProgress = (progress: InvestigationProgress) => {
     if (progress.type === 'look') return io.log(toolCallProgressText(progress, answerLanguage(text)));
-    if (!io.json) io.out(answerText(progress.answer, shown));
+    if (!io.json) io.out(answerText(progress.answer, shown, textLayoutOf(io).width));
     if (progress.type === 'rules') io.log(t`waiting for the model; Ctrl-C cancels it`);
     shown = progress.answer;
   };
@@ -64,10 +66,11 @@ export async function askCommand(io: CliIo, args: readonly string[], options: Cl
   return exitCodes.done;
 }
 
-function answerText(answer: InvestigationAnswer, earlier: InvestigationAnswer | null): string {
-  const partText = ({ heading, rows }: AnswerPart) =>
+function answerText(answer: InvestigationAnswer, earlier: InvestigationAnswer | null, width: number): string {
+  const partText = ({ heading, rows, written = [] }: AnswerPart) =>
     [
       heading.toUpperCase(),
+      ...writtenTerminalLines(written, '  ', width),
       ...rows.map(({ command, ...row }) => `  ${answerRowText(row)}${command ? `\n    ${command}` : ''}`),
     ].join('\n');
   const { id, model, tokens, cost } = answer;
@@ -134,6 +137,8 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
   const checked = exchange === null ? ruled : mergeValidatedLlmReply({ ...exchange, ruled, looks });
   const today = {
     ...withPresentState(finalAnswer(checked, direct, transcript.modelLeads), transcript.present),
+    // The engine checked it, and cannot be asked about the past.
+    ...(answer.written && { written: answer.written }),
     id: answer.id,
     tokens: answer.tokens,
     cost: answer.cost,
@@ -143,7 +148,7 @@ export async function replayLlmTranscriptCommand(io: CliIo, [id = '']: readonly 
     [
       `> ${question}`,
       ...looks.flatMap((one) => [`${one.by}: ${one.tool} ${one.about}`, ...factLines(one).map((line) => `  ${line}`)]),
-      answerText(today, null),
+      answerText(today, null, textLayoutOf(io).width),
       same ? t`\nchecked again: the same answer` : t`\nchecked again: not the answer that was given; -o json has both`,
     ].join('\n'),
   );

@@ -1,8 +1,8 @@
-import { shortPlanHash } from '../../../model/plans/written-line.ts';
 import type { Config } from '../../../config/config.ts';
 import type { DecisionId, IncidentId } from '../../../model/entity.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { confirmedApprovalCommand, needsConfirmation } from '../../../model/plans/confirmation.ts';
+import { shortPlanHash } from '../../../model/plans/written-line.ts';
 import { approvalCardLines, cardCommandLines, foldedLines } from '../../../views/approval-card/text.ts';
 import { approvalSubjectId, confirmsSubject } from '../../../views/approval-confirmation.ts';
 import type { ApprovalView } from '../../../views/approvals.ts';
@@ -72,13 +72,20 @@ async function approvalWithHash(io: CliIo, config: Config, plan: string | null, 
   const named = waiting.filter(({ planHash }) => planHash.startsWith(plan));
   if (named.length === 1) return named[0]!;
   if (named.length > 1)
-    throw usageError('<id>', t`several waiting plans have this hash`, named.map(({ id }) => `homeostat ${verb} ${id} --plan ${plan}`).join('\n'));
+    throw usageError(
+      '<id>',
+      t`several waiting plans have this hash`,
+      named.map(({ id }) => `homeostat ${verb} ${id} --plan ${plan}`).join('\n'),
+    );
   for (const one of waiting) io.log(answerableText(io, one));
   throw new CliError(exitCodes.failed, {
     code: 'APPROVAL_HASH_MISMATCH',
     message: t`no waiting plan has the hash ${plan}; nothing was sent`,
     where: '--plan',
-    hint: waiting.length === 0 ? t`no plan is waiting for approval` : t`read what waits now, above, and answer with its own hash`,
+    hint:
+      waiting.length === 0
+        ? t`no plan is waiting for approval`
+        : t`read what waits now, above, and answer with its own hash`,
   });
 }
 
@@ -105,7 +112,13 @@ async function approvalOfIncident(config: Config, id: IncidentId, plan: string |
  * An incident's offer can be replaced between a page and its answer. Unless the incident has had only one offer, an
  * answer without a prompt must therefore name the plan. What the model wrote is never approved by an id alone.
  */
-function requireSeenOffer(io: CliIo, typed: string | undefined, request: ServedApproval, options: CliOptions, verb: Verb): void {
+function requireSeenOffer(
+  io: CliIo,
+  typed: string | undefined,
+  request: ServedApproval,
+  options: CliOptions,
+  verb: Verb,
+): void {
   if (typed === undefined || textOption(options, 'plan') !== null) return;
   if (request.card.written && verb === 'approve') {
     io.log(approvalRequestText(io, request));

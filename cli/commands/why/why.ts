@@ -1,4 +1,3 @@
-import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { noIncident } from '../../../model/entity.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { formatCost } from '../../../model/messages/en/capacity.ts';
@@ -19,6 +18,7 @@ import { proposalModelAndReasonLines } from '../../../views/proposal.ts';
 import { outcomeText, rehearsalText } from '../../../views/record-line.ts';
 import type { TextLayout } from '../../../views/situation/text.ts';
 import { incidentLinkLines } from '../../../views/web-link.ts';
+import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { isIncidentId, parsePlanIdArgument } from '../../ids.ts';
 import { CliError, type CliIo, type CliOptions, exitCodes, printResult, textLayoutOf } from '../../io.ts';

@@ -7,7 +7,7 @@ import { buildSituation } from '../../../views/situation/situation.ts';
 import { findIncidentByReference, unknownNameText } from '../../tools/run-tool.ts';
 import type { Intent } from '../intent.ts';
 import { intents } from '../intents.ts';
-import { isOutageWord } from '../question-words.ts';
+import { isCommandWord, isOutageWord } from '../question-words.ts';
 import { hasFreshInventory } from '../rule-based-answer.ts';
 import type { QuestionSlots } from '../slots.ts';
 import { type DirectAnswer, type LiveQueries, listText, type RecordQuery, unknownAnswer } from './query.ts';
@@ -82,7 +82,9 @@ function refusalOf(intent: Intent | null, query: RecordQuery): DirectAnswer | nu
   const { unclear, reference, text, backMs } = query;
   // "Is the site down?" asks about the whole application.
   const isAboutOutage = intent?.name === 'health' || intent?.name === 'impact';
-  const unknownWords = query.unknownWords.filter((word) => !(isAboutOutage && isOutageWord(word)));
+  const isKnown = (word: string) =>
+    (isAboutOutage && isOutageWord(word)) || (intent?.name === 'next-step' && isCommandWord(word));
+  const unknownWords = query.unknownWords.filter((word) => !isKnown(word));
   if (intent !== null && unclear !== null)
     return unknownAnswer(
       unclear.candidates.length > 0

@@ -78,6 +78,7 @@ export const investigatorTexts = {
     'value-not-in-record': phrase('a number or name that is not in the cited record'),
     'link-or-order': phrase('a link or an instruction'),
     'not-a-valid-choice': phrase('no valid choice'),
+    'refers-to-dropped': phrase('a reference to a dropped statement'),
   } satisfies Record<SentenceRejection, string>,
   sure: {
     sure: phrase('Sure'),
