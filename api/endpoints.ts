@@ -190,6 +190,14 @@ export const apiEndpoints = {
     body: z.strictObject({}),
     answers: command,
   },
+  keep: {
+    method: 'post',
+    path: '/v1/incidents/:id/keep',
+    scope: 'answer',
+    summary: 'Queues the written repair that ended an incident for `homeostat review`; it accepts nothing',
+    body: z.strictObject({}),
+    answers: command,
+  },
   override: {
     method: 'post',
     path: '/v1/incidents/:id/override',

@@ -5,6 +5,7 @@ import type { EndpointName } from './endpoints.ts';
 export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = new Map([
   ['answer', 'answer'],
   ['own', 'own'],
+  ['keep', 'keep'],
   ['override', 'override'],
   ['silence', 'silence'],
   ['mute', 'mute'],

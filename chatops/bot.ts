@@ -111,6 +111,8 @@ export class ChatBot {
         return this.#confirm(click, action);
       case 'details':
         return this.#details(click, action);
+      case 'keep':
+        return this.#conversation.run(turn, { type: 'keep', incidentId: action.incidentId });
       case 'own':
         // Include the click's time in the idempotency key. A user may later click the same button again to take the
         // incident back, and that must not count as a duplicate.

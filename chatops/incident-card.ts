@@ -1,3 +1,4 @@
+import { afterRepairLines, isWorthKeeping } from '../views/agent-api.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -43,7 +44,7 @@ import { fitsInChat, writtenForChat } from './written-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-const explainingKeys = ['danger', 'impact', 'cause', 'changed', 'evidence'] as const;
+const explainingKeys = ['danger', 'impact', 'cause', 'changed', 'evidence', 'earlier'] as const;
 
 /** An incident's summary, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
 export function incidentCard(
@@ -84,6 +85,7 @@ export function incidentCard(
       ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId, summary)),
       ...peopleFacts(knowledge, incident),
       ...silenceFacts(sources, incident),
+      ...(isOpen ? [] : afterRepairLines(knowledge, incident).flatMap((line) => fact(t`Next`, renderStatement(line)))),
       ...fact(t`Ended`, !isOpen && appendIncidentResolution(formatTimeOfDay(resolvedAtMs), incident)),
     ],
     ...diffOf(
@@ -242,6 +244,12 @@ function approvalFacts(approval: Approval, typedAs: string, isDaysAhead: boolean
       ? []
       : [{ label: t`Why`, value: [escapeForDisplay(renderStatement(approval.why))] }];
   return [...facts, ...ended];
+}
+
+function keepButtons(knowledge: Knowledge, incident: Incident, { tokenOf }: IncidentCardOptions): ChatButton[] {
+  if (!isWorthKeeping(knowledge, incident)) return [];
+  const token = tokenOf({ verb: 'keep', incidentId: incident.id, decisionId: null, planHash: null });
+  return [{ verb: 'keep', label: t`Queue the repair for review`, style: 'plain', token }];
 }
 
 function buttonsOf(

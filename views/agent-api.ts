@@ -34,6 +34,7 @@ import type { ReadAccess } from './query/read-access.ts';
 import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/explain-live.ts';
+export { afterRepairLines, isWorthKeeping } from '../agent/knowledge/briefing/after-repair.ts';
 export { continuingIncidentOf, isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';

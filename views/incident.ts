@@ -1,3 +1,6 @@
+import { afterRepairLines } from '../agent/knowledge/briefing/after-repair.ts';
+import { writtenPlansOf } from './written-text.ts';
+import type { ShownWrittenLine } from '../model/plans/written-line.ts';
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import { type Attempt, attemptsFor } from '../agent/knowledge/incident-attempts.ts';
@@ -106,6 +109,9 @@ export interface IncidentView extends IncidentSummary, IncidentBackground {
   readonly decisions: readonly DecisionSummary[];
   /** What the agent or a person changed for it, and what followed. */
   readonly trials: readonly (Omit<Attempt, 'target'> & { readonly target: string })[];
+  /** Once it is resolved: what the model wrote for it, and what is left to do about that. */
+  readonly written?: readonly ShownWrittenLine[];
+  readonly afterRepair?: readonly string[];
   /** Where the leading cause lies. */
   readonly culprit: EntityRef | null;
   readonly options: readonly OptionView[];
@@ -190,6 +196,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
     culprit: diagnosis?.causes[0]?.entity ?? null,
     options: optionsOf(knowledge, id),
     trials: attemptsFor(knowledge, incident).map((one) => ({ ...one, target: entityDisplayName(one.target) })),
+    ...writtenFieldsOf(knowledge, incident),
     ...savedEvidenceOf(decisions),
     timeline: timelineOf(
       summary,
@@ -198,6 +205,12 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
       operatorActivity(knowledge, incident),
     ),
   });
+}
+
+/** While an incident is open, its next step has the text. */
+function writtenFieldsOf(knowledge: Knowledge, incident: Incident): Pick<IncidentView, 'written' | 'afterRepair'> {
+  const written = incident.resolvedAtMs === null ? [] : writtenPlansOf(knowledge, incident);
+  return written.length === 0 ? {} : { written, afterRepair: renderForDisplay(afterRepairLines(knowledge, incident)) };
 }
 
 function savedEvidenceOf(decisions: readonly Decision[]): Pick<IncidentView, 'savedEvidence'> {

@@ -16,6 +16,7 @@ type CommandNames =
   | 'answer'
   | 'revoke'
   | 'own'
+  | 'keep'
   | 'override'
   | 'silence'
   | 'mute'
@@ -51,6 +52,7 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
     revoke: ({ context, id, body }) =>
       submit(context, { type: 'revoke', decisionId: requireDecisionId(agent, id), ...body }),
     own: ({ context, id }) => submit(context, { type: 'own', incidentId: requireIncidentId(agent, id) }),
+    keep: ({ context, id }) => submit(context, { type: 'keep', incidentId: requireIncidentId(agent, id) }),
     override: async ({ context, id, body }) => {
       const lift = body.for === undefined ? null : { forMs: body.for, why: body.why! };
       const result = await submit(context, { type: 'override', incidentId: requireIncidentId(agent, id), lift });

@@ -26,7 +26,7 @@ test.each(['/v1/decisions/D-1', '/v1/incidents/INC-0001'])(
     const agent = fakeAgent([...writtenRecords(), { ...approved, planHash: writtenHash }, ran]);
     const scopes = { viewer: ['read'], reader: ['read', 'logs'], inspector: ['read', 'logs', 'inspect'] } as const;
     const tokens = Object.entries(scopes).map(
-      ([name, own]): ApiToken => ({ name, secret: name.padEnd(43, 'x'), scopes: [...own] }),
+      ([name, own]): ApiToken => ({ id: name, secret: name.padEnd(43, 'x'), scopes: [...own] }),
     );
     const api = await serveApi({ agent, tokens });
     onTestFinished(() => api.close());

@@ -67,6 +67,7 @@ export function incidentScreenLines(
         ]
       : [rolloutBlock(rollout)]),
     outcomeBlock(decision),
+    writtenBlock(incident),
     guardVerdictBlock(decision, view),
     llmRankingBlock(decision),
     ...backgroundBlocks(incident),
@@ -159,6 +160,11 @@ function briefingBlocks(id: IncidentId, snapshot: UiSnapshot, ui: UiState): Deta
   });
   const modelCause = investigationCauseLines(shownView(ui).investigation).map((line) => detailBlockRow(1, line));
   return [{ title: t`SUMMARY`, rows: [...modelCause, ...rows], written: steps.flatMap(({ written = [] }) => written) }];
+}
+
+function writtenBlock({ written, afterRepair = [] }: IncidentView): DetailBlock | null {
+  const rows = afterRepair.map((line) => detailBlockRow(1, line));
+  return written ? { title: t`Written by the model`.toUpperCase(), rows, written } : null;
 }
 
 /** Blocks for preceding changes and external alerts; empty blocks are omitted. */

@@ -107,6 +107,7 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
     row('impact', t`Impact`, isAhead ? linesOf('impact') : []),
     row('why', t`Why`, why),
     row('log', t`Log`, linesOf('log')),
+    row('earlier', t`Earlier`, isAhead ? linesOf('earlier') : []),
     row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, others)),
     row('downtime', t`Downtime`, isOutage ? downtime : []),
     row('affects', t`Affects`, [

@@ -47,6 +47,7 @@ export interface CardRow {
     | 'impact'
     | 'why'
     | 'log'
+    | 'earlier'
     | 'change'
     | 'downtime'
     | 'affects'

@@ -52,7 +52,7 @@ export function answerButtons(card: ApprovalCard, change: Html | null, key: (let
   const { id, incidentId, title, rows, commands } = card;
   const subject = approvalSubjectId(incidentId, id);
   // A log line or a model's sentence could talk an approver round, so neither stands beside the button.
-  const binding = rows.filter((row) => !['impact', 'why', 'log', 'expect', 'waiting'].includes(row.key));
+  const binding = rows.filter((row) => !['impact', 'why', 'log', 'earlier', 'expect', 'waiting'].includes(row.key));
   const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="${confirmationPattern(subject)}" autocapitalize="characters" autocomplete="off"></label>`;
   return commands.flatMap(({ kind, label, planHash }) => {
     if (planHash === undefined) return [];

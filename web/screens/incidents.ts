@@ -1,3 +1,4 @@
+import { afterRepairLines, isWorthKeeping } from '../../views/agent-api.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
@@ -100,7 +101,7 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  return html`${lead}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
+  return html`${lead}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
 ${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;
@@ -117,6 +118,20 @@ function firstScreenHtml(
   const modelCause = investigationCauseLines(props.investigation).map((line) => html`<p>${line}</p>`);
   return html`<p class="crumb">${incident.id} · SEV${incident.severity} · ${t`open ${coarseDurationText(nowMs - incident.openedAtMs)}`}</p>
 <h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${modelCause}${briefingHtml(briefing, cards)}`;
+}
+
+function keepSection({ knowledge }: WebScreenProps, incident: Incident): Html | null {
+  const { id } = incident;
+  const lines = renderForDisplay(afterRepairLines(knowledge, incident)).map((line) => html`<p>${line}</p>`);
+  if (lines.length === 0) return null;
+  const button = dialogButton({
+    id: `keep-${id}`,
+    label: t`Queue the repair for review`,
+    prompt: t`Queue the repair of ${id} for review?`,
+    body: html`<p>${t`Nothing is kept until the owner accepts it in homeostat review.`}</p>`,
+    path: `/v1/incidents/${id}/keep`,
+  });
+  return html`<article class="ask">${lines}${isWorthKeeping(knowledge, incident) ? html`<div class="buttons">${button}</div>` : null}</article>`;
 }
 
 function suspectText({ kind, entity, confidence, evidenceFor }: Rendered<RankedCause>): string {

@@ -1,3 +1,4 @@
+import { earlierFaultLines } from './earlier-fault.ts';
 import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
 import { type Evidence, type Incident, isBuiltInCause, type RankedCause } from '../../../model/incident.ts';
 import { causeTemplate } from '../../../model/incidents/cause-title.ts';
@@ -91,6 +92,7 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
     next: [
       ...manualRollbackLines(knowledge, incident),
       ...(repair ? [templated(phrase('Already done: {0}'), repair.text)] : []),
+      ...earlierFaultLines(knowledge, incident),
       ...given.next,
     ],
   };

@@ -11,6 +11,7 @@ const labels = {
   changed: phrase('Changed'),
   evidence: phrase('Evidence'),
   log: phrase('Log'),
+  earlier: phrase('Earlier'),
   repair: phrase('Repair'),
   /** Its lines have their own marks. */
   written: '',
@@ -47,6 +48,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     changed: summary.changed,
     evidence: summary.evidence,
     log: logLine ? [templated('{0} > {1}', logLine.source, logLine.text)] : [],
+    earlier: summary.earlier,
     repair: repair ? [basis ? templated('{0} ({1})', repair.title, basis) : repair.title, ...repair.diff] : [],
     written: repair?.written ?? [],
     downtime: repair?.downtime ?? [],
@@ -58,7 +60,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     .map((key) => ({
       key,
       label: templated(labels[key]),
-      lines: key === 'written' ? lines[key] : lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
+      lines: key === 'written' || key === 'earlier' ? lines[key] : lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
     }));
 }
 

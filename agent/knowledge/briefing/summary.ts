@@ -1,3 +1,4 @@
+import { earlierFaultLines } from './earlier-fault.ts';
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { titleCauseOf } from '../incident-title.ts';
@@ -11,6 +12,8 @@ import type { SummaryScope, SummarySubject } from './summary-subject.ts';
 export interface FaultSummary extends FaultExplanation {
   /** How the repair could do harm, the worst first. No rendering may leave one out. */
   readonly dangers: readonly Statement[];
+  /** The earlier incident that this one repeats, with its cure. */
+  readonly earlier: readonly Statement[];
   readonly repair: RepairSummary | null;
   /** Where a person should begin. Empty if there is a repair that is more than a guess. */
   readonly firstLook: readonly Statement[];
@@ -27,6 +30,7 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
   return {
     ...explanation,
     dangers,
+    earlier: earlierFaultLines(scope.knowledge, incident ?? (decision ? scope.knowledge.incidents.get(decision.plan.incidentId) : undefined)),
     repair: decision && summarizeRepair(scope, decision, dangers),
     firstLook: firstLookOf(scope, { ...subject, cause }),
     namePrefix: prefixOf(scope, subject),

@@ -1,3 +1,4 @@
+import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { conditionLines, diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
@@ -186,6 +187,7 @@ export function incidentText(
     ...wrap(optionLines(view)),
     ...wrap(backgroundLines(view)),
     ...wrap(attemptLines(view)),
+    ...(view.written ? ['', ...writtenTerminalLines(view.written, '', width), ...wrap(view.afterRepair ?? [])] : []),
     ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
