@@ -99,7 +99,7 @@ export function incidentCard(
       ...(step?.otherOptions ?? []).map((text) => escapeForDisplay(text, 300)),
       escapeForDisplay(options.clusterId, 200),
     ],
-    buttons: isOpen ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) }) : [],
+    buttons: isOpen ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) }) : keepButtons(knowledge, incident, options),
   };
   return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
 }

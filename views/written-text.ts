@@ -49,11 +49,10 @@ export function writtenRows(line: ShownWrittenLine, width: number): string[] {
 
 /** The rows for a terminal. A line to run by hand is not wrapped, so that it can be copied. */
 export function writtenTerminalLines(lines: readonly ShownWrittenLine[], margin: string, width: number): string[] {
-  return lines.flatMap((line) =>
-    writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map(
-      (row) => margin + row,
-    ),
-  );
+  return lines.flatMap((line, index) => [
+    ...(line.kind === 'heading' && index > 0 && lines[index - 1]!.kind !== 'heading' ? [''] : []),
+    ...writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map((row) => margin + row),
+  ]);
 }
 
 const cellsMin = 8;

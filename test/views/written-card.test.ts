@@ -47,13 +47,14 @@ function pageText(records: readonly AgentRecord[]): string {
 describe('the card', () => {
   test('gives the exact command first, then the facts and warnings, and the claims last', () => {
     const lines = cardText(writtenPlan([commandStep(script, { inCopy: true })], { mayLose: 'nothing' })).split('\n');
-    expect(lines.slice(1, 11)).toEqual([
+    expect(lines.filter((line) => line !== '').slice(1, 12)).toEqual([
       '  The language model wrote this repair (plan 5eed1234abcd).',
       '  Step 1 of 1: run in a temporary copy of container worker-3, as user postgres',
       `  | ${script}`,
       '  worker-3 may hold data.',
       '  ! It has characters outside ASCII, which can look like others: U+2192',
       '  The container cannot start. The copy writes to its real volumes, and is then removed.',
+      '  Before you decide',
       '  ! A command has no undo.',
       '  ! The model read logs, which outsiders can write. Judge the text itself.',
       "  The model's own words, unverified. If the text does more, reject it.",

@@ -73,7 +73,7 @@ export function writtenPageOf(
   if (page === null) return null;
   const { rows, top, height, isAllShown } = page;
   const place = t`Rows ${top + 1} to ${Math.min(rows.length, top + height)} of ${rows.length}.`;
-  const hint = isAllShown ? t`j and k scroll.` : t`Space shows more; read all before you approve.`;
+  const hint = isAllShown ? t`j and k scroll.` : t`Space shows the rest.`;
   return [
     ...rows.slice(top, top + height),
     screenLine(styledSpan(rows.length <= height ? '' : `${place} ${hint}`, 'accent')),

@@ -41,6 +41,7 @@ export function writtenLinesOf(scope: Scope, decision: Pick<Decision, 'plan' | '
     ...plan.steps.flatMap((step, index) =>
       stepLines(scope, step, templated(phrase('Step {0} of {1}'), index + 1, plan.steps.length), isByHand),
     ),
+    heading(phrase('Before you decide')),
     ...warningsOf(plan),
     ...claimsOf(plan),
   ];
