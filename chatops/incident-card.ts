@@ -1,4 +1,3 @@
-import { afterRepairLines, isWorthKeeping } from '../views/agent-api.ts';
 import { unsilenceMs } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -7,7 +6,13 @@ import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import type { Approval } from '../model/plans/approval.ts';
 import { dateText, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
-import { type Decision, type Knowledge, silencedUntilMs } from '../views/agent-api.ts';
+import {
+  afterRepairLines,
+  type Decision,
+  isWorthKeeping,
+  type Knowledge,
+  silencedUntilMs,
+} from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import type { CardRow } from '../views/approval-card/types.ts';
 import { rolloutOfApproval } from '../views/approvals.ts';
@@ -99,7 +104,9 @@ export function incidentCard(
       ...(step?.otherOptions ?? []).map((text) => escapeForDisplay(text, 300)),
       escapeForDisplay(options.clusterId, 200),
     ],
-    buttons: isOpen ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) }) : keepButtons(knowledge, incident, options),
+    buttons: isOpen
+      ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) })
+      : keepButtons(knowledge, incident, options),
   };
   return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
 }

@@ -1,7 +1,5 @@
-import { afterRepairLines } from '../agent/knowledge/briefing/after-repair.ts';
-import { writtenPlansOf } from './written-text.ts';
-import type { ShownWrittenLine } from '../model/plans/written-line.ts';
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
+import { afterRepairLines } from '../agent/knowledge/briefing/after-repair.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import { type Attempt, attemptsFor } from '../agent/knowledge/incident-attempts.ts';
 import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
@@ -15,6 +13,7 @@ import { confidenceLevelText } from '../model/incidents/confidence-level.ts';
 import { t, term } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
+import type { ShownWrittenLine } from '../model/plans/written-line.ts';
 import type { Signal } from '../model/signal.ts';
 import { entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
@@ -39,6 +38,7 @@ import { outcomeReason } from './outcome-reason.ts';
 import { incidentPages, type PageView, pageTimelineEntries, unsentPages } from './sent-pages.ts';
 import { incidentTitle } from './situation/titles.ts';
 import type { Situation } from './situation/types.ts';
+import { writtenPlansOf } from './written-text.ts';
 
 /** An incident in one row of a list. */
 export interface IncidentSummary {

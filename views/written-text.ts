@@ -51,7 +51,9 @@ export function writtenRows(line: ShownWrittenLine, width: number): string[] {
 export function writtenTerminalLines(lines: readonly ShownWrittenLine[], margin: string, width: number): string[] {
   return lines.flatMap((line, index) => [
     ...(line.kind === 'heading' && index > 0 && lines[index - 1]!.kind !== 'heading' ? [''] : []),
-    ...writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map((row) => margin + row),
+    ...writtenRows(line, line.kind === 'by-hand' ? Number.POSITIVE_INFINITY : width - margin.length).map(
+      (row) => margin + row,
+    ),
   ]);
 }
 

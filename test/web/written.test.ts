@@ -3,12 +3,12 @@ import type { ApiToken } from '../../api/tokens.ts';
 import { exactHtml } from '../../views/html/html.ts';
 import { fakeAgent, serveApi } from '../api/fixture.ts';
 import { action, approved } from '../views/records.ts';
-import { commandStep, script, writtenHash, writtenRecords } from '../views/written-records.ts';
+import { commandStep, script, writtenHash, writtenPlan, writtenRecords } from '../views/written-records.ts';
 
 test('the card and its dialog have the exact command before any way to approve, as has the API', async () => {
   const api = await serveApi({ agent: fakeAgent(writtenRecords()) });
   onTestFinished(() => api.close());
-  const page = await (await api.get('/plans/D-1')).text();
+  const page = (await (await api.get('/plans/D-1')).text()).replaceAll('<i> </i>', ' ');
   const [card, dialog] = page.slice(page.indexOf('<article')).split('<template');
   const code = `${exactHtml(script).markup}</code>`;
   expect(code).toContain("UPDATE  jobs SET note = '&lt;b&gt;&amp;amp;&lt;/b&gt; *5 min*");
@@ -23,7 +23,11 @@ test.each(['/v1/decisions/D-1', '/v1/incidents/INC-0001'])(
   '%s has the output only for who may inspect',
   async (path) => {
     const ran = { ...action, stepId: 'step-1', spec: commandStep(), evidence: { text: ['a customer’s row'] } };
-    const agent = fakeAgent([...writtenRecords(), { ...approved, planHash: writtenHash }, ran]);
+    const agent = fakeAgent([
+      ...writtenRecords(writtenPlan(undefined, { cause: 'It logs a customer’s row' })),
+      { ...approved, planHash: writtenHash },
+      ran,
+    ]);
     const scopes = { viewer: ['read'], reader: ['read', 'logs'], inspector: ['read', 'logs', 'inspect'] } as const;
     const tokens = Object.entries(scopes).map(
       ([name, own]): ApiToken => ({ id: name, secret: name.padEnd(43, 'x'), scopes: [...own] }),

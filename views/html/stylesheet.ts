@@ -105,6 +105,7 @@ ul li { padding: .25rem 0 }
 .written .is-warning::before { content: "! " }
 .written blockquote { margin: .25rem 0; padding-left: .75rem; border-left: 3px dotted var(--line); font-style: italic }
 .written code { display: block; padding-left: calc(.5rem + 2ch); text-indent: -2ch; border-left: 3px solid; white-space: break-spaces; font-variant-ligatures: none; direction: ltr; unicode-bidi: bidi-override }
+.written code i { background: radial-gradient(circle, #8889 1px, transparent 1.5px) }
 .log { white-space: pre-wrap; font: .75rem/1.6 ui-monospace, Menlo, "DejaVu Sans Mono", monospace; padding-bottom: 1rem }
 
 @media (max-width: 45rem) {

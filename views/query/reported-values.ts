@@ -2,6 +2,8 @@ import { journalIndexes } from '../../agent/knowledge/journal-index.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Action } from '../../model/action.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
+import type { Plan } from '../../model/plan.ts';
+import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import type { JournalRow } from '../../model/record.ts';
 import type { AgentApi } from '../agent-api.ts';
 import type { QueryContext } from './query-context.ts';
@@ -23,19 +25,26 @@ function actionReadBy(reader: ReadAccess, action: Action): Action {
   return rest;
 }
 
+/** The model's account of a cause may quote logs and settings. */
+function planReadBy(reader: ReadAccess, plan: Plan): Plan {
+  const { proposal } = plan;
+  if (proposal?.written?.cause === undefined || (reader.mayInspect !== false && reader.mayRead(plan.cause.entity)))
+    return plan;
+  const { cause: _, ...written } = proposal.written;
+  return { ...plan, proposal: { ...proposal, written } };
+}
+
 export function rowReadBy(reader: ReadAccess, row: JournalRow): JournalRow {
   const { record } = row;
   if (record.type === 'change') return { ...row, record: changeReadBy(reader, record) };
+  if (record.type === 'plan') return { ...row, record: planReadBy(reader, record) };
   return record.type === 'action' ? { ...row, record: actionReadBy(reader, record) } : row;
 }
 
 function decisionsReadBy(reader: ReadAccess, { decisions }: Knowledge): Knowledge['decisions'] {
-  const hidden = decisions
-    .values()
-    .filter(({ actions }) => actions.values().some((one) => !mayReadOutput(reader, one)));
-  const copies = hidden.toArray().map((decision) => {
+  const copies = [...decisions.values().filter(({ plan }) => isWrittenPlan(plan))].map((decision) => {
     const actions = new Map([...decision.actions].map(([id, action]) => [id, actionReadBy(reader, action)]));
-    return [decision.id, { ...decision, actions }] as const;
+    return [decision.id, { ...decision, plan: planReadBy(reader, decision.plan), actions }] as const;
   });
   return copies.length === 0 ? decisions : new Map([...decisions, ...copies]);
 }

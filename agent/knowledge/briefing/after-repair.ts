@@ -8,7 +8,7 @@ import type { Knowledge } from '../knowledge.ts';
 
 /** Whether to offer a repair for keeping: the model wrote it, counted work confirmed it, and nobody has asked yet. */
 export const isWorthKeeping = (knowledge: Knowledge, { id }: Pick<Incident, 'id'>): boolean =>
-  keepStateOf(knowledge, [], id) === 'keepable' && endingDecisionOf(knowledge, id)?.outcome?.verifiedBy === 'work';
+  keepStateOf(knowledge, id) === 'keepable' && endingDecisionOf(knowledge, id)?.outcome?.verifiedBy === 'work';
 
 /** What is said of a resolved incident after a written repair: the work that it dropped, or the offer to keep it. */
 export function afterRepairLines(knowledge: Knowledge, incident: Incident): Statement[] {
@@ -19,5 +19,7 @@ export function afterRepairLines(knowledge: Knowledge, incident: Incident): Stat
   if (last === null || !isWrittenPlan(last.plan) || isReadingPlan(last.plan) || last.actions.size === 0) return [];
   if (hasDroppedWork(last)) return [templated(phrase('Check what was lost: {0}'), last.outcome!.why)];
   // An incident can end before its repair is judged, and no second message follows.
-  return last.outcome === null ? [templated(phrase('Once the repair is confirmed, you can keep it: {0}'), command)] : [];
+  return last.outcome === null
+    ? [templated(phrase('Once the repair is confirmed, you can keep it: {0}'), command)]
+    : [];
 }

@@ -1,4 +1,3 @@
-import { earlierFaultLines } from './earlier-fault.ts';
 import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
 import { type Evidence, type Incident, isBuiltInCause, type RankedCause } from '../../../model/incident.ts';
 import { causeTemplate } from '../../../model/incidents/cause-title.ts';
@@ -12,6 +11,7 @@ import { isRequestIncident } from '../incident-queries.ts';
 import { causeHeadline } from '../incident-title.ts';
 import type { Knowledge } from '../knowledge.ts';
 import { manualRepairOf, manualRollbackLines, recentStops, whatChanged } from './changes.ts';
+import { earlierFaultLines } from './earlier-fault.ts';
 import { inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
 import { describeUnharmedWork, workloadsOfIncident } from './work-impacts.ts';
 

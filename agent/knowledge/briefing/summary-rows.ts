@@ -60,7 +60,10 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     .map((key) => ({
       key,
       label: templated(labels[key]),
-      lines: key === 'written' || key === 'earlier' ? lines[key] : lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
+      lines:
+        key === 'written' || key === 'earlier'
+          ? lines[key]
+          : lines[key].map((line) => inOwnersNames(inPlainWords(line), summary)),
     }));
 }
 

@@ -1,8 +1,8 @@
-import { earlierFaultLines } from './earlier-fault.ts';
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
 import type { Statement } from '../../../model/statement.ts';
 import { titleCauseOf } from '../incident-title.ts';
 import { dangersOf } from './dangers.ts';
+import { earlierFaultLines } from './earlier-fault.ts';
 import { explainFault, type FaultExplanation } from './explanation.ts';
 import { firstLookOf } from './first-look.ts';
 import { type RepairSummary, summarizeRepair } from './repair.ts';
@@ -30,7 +30,10 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
   return {
     ...explanation,
     dangers,
-    earlier: earlierFaultLines(scope.knowledge, incident ?? (decision ? scope.knowledge.incidents.get(decision.plan.incidentId) : undefined)),
+    earlier: earlierFaultLines(
+      scope.knowledge,
+      incident ?? (decision ? scope.knowledge.incidents.get(decision.plan.incidentId) : undefined),
+    ),
     repair: decision && summarizeRepair(scope, decision, dangers),
     firstLook: firstLookOf(scope, { ...subject, cause }),
     namePrefix: prefixOf(scope, subject),

@@ -1,4 +1,3 @@
-import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { conditionLines, diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
@@ -36,6 +35,7 @@ import { withSituation } from '../../../views/situation/situation.ts';
 import { idCells } from '../../../views/situation/text.ts';
 import type { NextStep } from '../../../views/situation/types.ts';
 import { incidentLinkLines } from '../../../views/web-link.ts';
+import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
 import {
