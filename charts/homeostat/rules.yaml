@@ -82,3 +82,9 @@ reserveHeadroom:
     actions: [node-group.reserve]
     when: diagnosis.cause == "planned-capacity"
     why: Within `capacity:`, and the placeholders expire.
+# In every mode, with `writtenRepairNamespaces`.
+writtenRepairs:
+  - id: written-repairs
+    effect: ask
+    actions: [command.run, setting.change]
+    why: A person reads the whole command or diff first.

@@ -77,6 +77,10 @@ isolatePods: false
 # Namespaces in which it may run `kubernetes.looks`, `commands` and `config.actions`: grants pods/exec there, except in mode observe.
 # Unless you write `policy.rules`, each declared action gets an `ask` rule (docs/guides/own-actions.md).
 execNamespaces: []
+# Namespaces in which it may run the repairs that the model writes and a person approves: adds an `ask` rule for `command.run` and
+# `setting.change`. There alone, and except in mode observe, it grants pods/exec, and permission to create, patch and delete pods and to
+# patch workloads and ConfigMaps. That is enough to read every Secret of the namespace (docs/engines/written-steps.md).
+writtenRepairNamespaces: []
 # Adds an `auto` rule for `workload.keep-warm`, and permission to patch Knative Revisions and KEDA ScaledObjects (docs/reference/rules/serverless.md).
 warmUpServerless: false
 # Adds an `auto` rule for `node-group.reserve`, a PriorityClass for placeholder pods, and permission to manage Jobs in this namespace

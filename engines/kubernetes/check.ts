@@ -2,11 +2,13 @@ import type { IntegrationCheckFinding } from '../../agent/integration.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { connectToKubernetes, type KubeClusterAccess } from '../shared/kube-connect.ts';
+import { hasKubePermission, type ScopedPermission, selfReview } from './access-review.ts';
 import { apiGroupOfVersion, kubeCollectionPath, kubeCollections } from './collections.ts';
 import { discoverCustomKinds } from './conditions/custom-resources.ts';
 import { hasProgressRule } from './conditions/health/stalled.ts';
 import {
   createEventPermission,
+  execPermission,
   kubeletStatsPermission,
   kubeOperatorPermissions,
   kubePermissionsByAction,
@@ -81,10 +83,11 @@ const purposes = {
   patch: phrase('permissions to patch objects'),
   warm: phrase('permissions to warm up serverless workloads'),
   isolate: phrase('permissions to isolate pods'),
+  written: phrase('permissions for written repairs'),
 };
 
 /**
- * Separate the optional permissions from the standard ones. Reverts, patches, isolating pods and warming up workloads
+ * Separate the optional permissions from the standard ones. Reverts, patches, written repairs, isolating pods and warming up workloads
  * are opt-in.
  */
 const {
@@ -93,31 +96,16 @@ const {
   'instance.isolate': toIsolate,
   'instance.unisolate': _,
   'workload.keep-warm': toWarm,
+  'command.run': toRunCommands,
+  'setting.change': toChangeSettings,
   ...toAct
 } = kubePermissionsByAction;
 
-/** A permission in one namespace; `''` means cluster-wide. */
-type ScopedPermission = RbacRule & { readonly namespace: string };
-
 /** Who the agent is to the API server, and a test of its permissions. */
 async function reviewerOf(api: KubernetesApi, signal: AbortSignal) {
-  const review = async <Status>(group: string, kind: string, more: object = {}) => {
-    const body = { apiVersion: `${group}/v1`, kind, ...more };
-    const path = `/apis/${group}/v1/${kind.toLowerCase()}s`;
-    return ((await api.request({ method: 'POST', path, body, signal })) as { readonly status: Status }).status;
-  };
-  const has = async ({ group, resource: path, verbs, namespace }: ScopedPermission) => {
-    const [resource, subresource] = path.split('/');
-    const specs = verbs.map((verb) => ({
-      spec: { resourceAttributes: { group, resource, subresource, verb, namespace } },
-    }));
-    const answers = specs.map((spec) =>
-      review<{ allowed: boolean }>('authorization.k8s.io', 'SelfSubjectAccessReview', spec),
-    );
-    return (await Promise.all(answers)).every(({ allowed }) => allowed);
-  };
+  const has = (permission: ScopedPermission) => hasKubePermission(api, permission, signal);
   // Servers before 1.28 do not support SelfSubjectReview.
-  const user = await review<{ userInfo: { username: string } }>('authentication.k8s.io', 'SelfSubjectReview').then(
+  const user = await selfReview<{ userInfo: { username: string } }>(api, 'authentication.k8s.io', 'SelfSubjectReview', signal).then(
     ({ userInfo }) => userInfo.username,
     () => 'USER',
   );
@@ -127,14 +115,7 @@ async function reviewerOf(api: KubernetesApi, signal: AbortSignal) {
 export async function checkExecPermission(access: KubeClusterAccess, workloadId: string, signal: AbortSignal) {
   const { has, user } = await reviewerOf(await connectToKubernetes(access), signal);
   const [namespace = ''] = workloadId.split('/');
-  // A WebSocket is opened with GET, and newer servers also ask for `create`.
-  const permission = {
-    group: '',
-    resource: 'pods/exec',
-    verbs: ['get', 'create'],
-    why: 'commands',
-    namespace,
-  } as const;
+  const permission = { ...execPermission, namespace };
   if (await has(permission)) return null;
   const says = t`missing: ${formatPermission(permission)}; the chart grants it with execNamespaces: [${namespace}]`;
   return { result: 'FAIL', says, fix: grantCommandOf('homeostat-exec', user, [permission]) } as const;
@@ -184,6 +165,7 @@ async function permissionFindings(
     ...(overServerless.length > 0 ? [finding('warm', overServerless)] : []),
     finding('isolate', toIsolate),
     finding('patch', toPatch),
+    finding('written', [...toRunCommands, ...toChangeSettings]),
   ]);
 }
 

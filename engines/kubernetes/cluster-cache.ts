@@ -2,6 +2,7 @@ import type { Clock, Timer } from '../../agent/ports.ts';
 import { allowedMs } from '../../model/deadline.ts';
 import { durationText } from '../../model/text.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
+import { isTemporaryCopy } from './written/pod-hold.ts';
 import { headroomPlaceholderLabel } from '../shared/kube-headroom-settings.ts';
 import {
   type KubeCollectionName,
@@ -121,7 +122,7 @@ export class KubeClusterCache implements SyncedKubeObjects {
   all<Name extends KubeCollectionName>(name: Name): KubeCollections[Name][] {
     const all = this.#byName.get(name)!.flatMap(({ followed }) => [...followed.objects.values()]);
     return (
-      name === 'pods' || name === 'jobs' ? all.filter((one) => !isPlaceholder(name, one)) : all
+      name === 'pods' || name === 'jobs' ? all.filter((one) => !isPlaceholder(name, one) && !isTemporaryCopy(one)) : all
     ) as KubeCollections[Name][];
   }
 

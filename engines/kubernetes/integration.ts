@@ -185,6 +185,8 @@ export const kubernetesIntegration: Integration<typeof settings> = {
         drifts,
         podInSlot: collector.podInSlot,
         watch: collector.watch,
+        agentPaths: context.agentPaths,
+        context: given.context,
       }),
     };
   },

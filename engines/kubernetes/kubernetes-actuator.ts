@@ -7,6 +7,12 @@ import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../mod
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';
+import type { AgentPaths } from '../../model/refusals/host-control.ts';
+import { CommandCalls } from '../shared/written/command-calls.ts';
+import { writtenPreviewOf } from '../shared/written/refused-step.ts';
+import { previewKubeCommand, runKubeCommand } from './written/command.ts';
+import { PodCopies } from './written/command-copy.ts';
+import { changeKubeSetting, previewKubeSetting, readBackKubeSetting } from './written/setting.ts';
 import { type KubeActionCall, type KubeActionCallOf, kubeErrorToActionResponse } from './action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from './apply-edit.ts';
 import type { KubeClusterWatch } from './cluster-watch.ts';
@@ -29,9 +35,13 @@ export interface KubernetesActuatorOptions extends KubeRevertOptions, Pick<KubeA
   /** Looks up the current pod for an instance id, which stays the same when a pod is replaced. */
   readonly podInSlot: (slot: string) => Pod | null;
   readonly watch?: () => KubeClusterWatch | null;
+  readonly agentPaths?: AgentPaths | undefined;
+  /** The kubeconfig's context, for the commands that a person is to run. */
+  readonly context?: string | undefined;
 }
 
-type SupportedSpec = Extract<ActionSpec, { name: KubernetesAction }>;
+/** The actions whose effect can be read back. */
+type SupportedSpec = Extract<ActionSpec, { name: Exclude<KubernetesAction, 'command.run'> }>;
 
 /**
  * Creates the actuator, which runs actions on one Kubernetes cluster. An agent process that has lost leadership must
@@ -39,7 +49,7 @@ type SupportedSpec = Extract<ActionSpec, { name: KubernetesAction }>;
  * action's timeout (docs/adr/0003).
  */
 export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator {
-  const once = actionDeduplicator();
+  const [once, commands, copies] = [actionDeduplicator(), new CommandCalls(), new PodCopies()];
 
   const begin = async (call: ActionCall, preflight?: Preflight): Promise<KubeActionCall> => ({
     ...call,
@@ -57,6 +67,10 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
       return refusedActionResponse(`the Kubernetes integration does not support ${given.spec.name}`);
     try {
       const call = await begin(given, preflight);
+      const { spec } = call;
+      if (spec.name === 'command.run')
+        return await runKubeCommand({ ...call, spec, ...stepContext(options) }, watchOf(options), copies, await options.open())
+          .catch((error) => kubeErrorToActionResponse(error, { ...call, sent: { count: 0, isOpen: false } }));
       if (given.command) return await runInPods(call, given.command, options.watch?.() ?? null);
       return await perform(call as KubeActionCall<SupportedSpec>, options).catch((error) =>
         kubeErrorToActionResponse(error, call),
@@ -68,6 +82,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
   };
 
   const readBack = async (given: ActionCall, intendedAtMs: number): Promise<EngineActionResponse> => {
+    if (given.spec.name === 'command.run') return commands.readBack(given);
     if (!isSupported(given.spec))
       return refusedActionResponse(`the Kubernetes integration does not support ${given.spec.name}`);
     if (once.isInFlight(given.actionId)) return unknownActionResponse('the action is still in progress');
@@ -81,14 +96,14 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
   return {
     name: 'kubernetes',
     actions: new Set(kubernetesActions),
-    apply: (call, done) => void once.run(call.actionId, () => apply(call)).then(done),
+    apply(call, done) {
+      const run = () => apply(call);
+      void (call.spec.name === 'command.run' ? commands.apply(call, run) : once.run(call.actionId, run)).then(done);
+    },
     preflight: preflightOf(apply),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),
-    cleanUp: strategyRestorer(
-      () => options.watch?.()?.objects(),
-      (call) => begin({ ...call, timeoutMs: withLatencyMs(call.timeoutMs, options) }),
-      options.pullRequests,
-    ),
+    cleanUp: cleaner(options, begin, copies),
+    previewWritten: writtenPreviewer(options),
     previewPatch: (request, done) => void preview(request, options).catch(patchRefusalOfError).then(done),
   };
 }
@@ -99,11 +114,38 @@ const previewTimeoutMs = 15_000;
 const withLatencyMs = (baseMs: number, { watch }: KubernetesActuatorOptions): number =>
   allowedMs(baseMs, watch?.()?.latencyMs ?? 0, requestsIn.preflight);
 
-function knownCluster({ watch, reverts }: KubernetesActuatorOptions) {
-  const graph = watch?.()?.graph();
-  if (graph === undefined) throw new Error('the cluster has not been reached yet');
-  return { graph, history: reverts.history };
+function cleaner(
+  options: KubernetesActuatorOptions,
+  begin: (call: ActionCall) => Promise<KubeActionCall>,
+  copies: PodCopies,
+): Actuator['cleanUp'] {
+  const cluster = () => options.watch?.()?.objects();
+  const slowly = (call: ActionCall) => begin({ ...call, timeoutMs: withLatencyMs(call.timeoutMs, options) });
+  const restoreStrategies = strategyRestorer(cluster, slowly, options.pullRequests);
+  return (report, isUnderWay) => {
+    restoreStrategies(report, isUnderWay);
+    copies.cleanUp(() => cluster()?.all('pods') ?? [], options.open, report);
+  };
 }
+
+function watchOf({ watch }: KubernetesActuatorOptions): KubeClusterWatch {
+  const found = watch?.();
+  if (!found) throw new Error('the cluster has not been reached yet');
+  return found;
+}
+
+const knownCluster = (options: KubernetesActuatorOptions) => ({ graph: watchOf(options).graph(), history: options.reverts.history });
+
+const stepContext = (options: KubernetesActuatorOptions) => ({ graph: watchOf(options).graph(), agentPaths: options.agentPaths });
+
+const writtenPreviewer = (options: KubernetesActuatorOptions) =>
+  writtenPreviewOf(async (request) => {
+    const signal = AbortSignal.timeout(withLatencyMs(previewTimeoutMs, options));
+    const access = { api: await options.open(), signal, ...stepContext(options) };
+    return request.kind === 'command'
+      ? previewKubeCommand(access, watchOf(options), request, options.context)
+      : previewKubeSetting(access, request);
+  });
 
 async function preview(request: PatchRequest, options: KubernetesActuatorOptions): Promise<PatchPreview> {
   const access = { api: await options.open(), signal: AbortSignal.timeout(withLatencyMs(previewTimeoutMs, options)) };
@@ -138,6 +180,8 @@ async function perform(
   const [{ spec }, { podInSlot, pullRequests }] = [call, options];
   if (spec.name === 'change.revert') return revertKubeChange({ ...call, spec }, options);
   if (spec.name === 'resource.patch') return patchObject({ ...call, spec }, options);
+  if (spec.name === 'setting.change')
+    return changeKubeSetting({ ...call, spec, ...stepContext(options) }, pullRequests, watchOf(options).members());
   if (spec.name === 'instance.restart') return replacePod({ ...call, spec }, podInSlot(spec.target.id));
   if (spec.name === 'job.restart') return restartKubeJob(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));
@@ -157,6 +201,7 @@ async function inspectEffect(
   if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
   if (spec.name === 'resource.patch')
     return readBackKubePatch({ ...call, spec, ...knownCluster(options) }, pullRequests);
+  if (spec.name === 'setting.change') return readBackKubeSetting({ ...call, spec, ...stepContext(options) }, pullRequests);
   if (spec.name === 'instance.restart') return readBackPodReplacement(call, intendedAtMs);
   if (spec.name === 'job.restart') return readBackJobRestart(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));
@@ -172,7 +217,7 @@ function editOf(
   call: KubeActionCall<
     Exclude<
       SupportedSpec,
-      { name: `${'instance' | 'evidence' | 'resource'}.${string}` | 'job.restart' | 'change.revert' }
+      { name: `${'instance' | 'evidence' | 'resource' | 'setting'}.${string}` | 'job.restart' | 'change.revert' }
     >
   >,
 ): Promise<edits.KubeObjectEdit> {

@@ -104,6 +104,14 @@ const toIsolate: readonly RbacRule[] = [
   },
 ];
 
+/** A WebSocket is opened with GET, and newer servers also ask for `create`. */
+export const execPermission: RbacRule = {
+  group: '',
+  resource: 'pods/exec',
+  verbs: ['get', 'create'],
+  why: 'run a command in a container',
+};
+
 /** The permissions that each action needs, in addition to read access. */
 export const kubePermissionsByAction = {
   'instance.restart': [evict],
@@ -144,6 +152,21 @@ export const kubePermissionsByAction = {
     .filter(({ plural }) => plural !== 'networkpolicies')
     .map(({ apiVersion, plural }) => patch(apiGroupOfVersion(apiVersion), plural, 'set the fields of an approved diff'))
     .concat(evict),
+  'command.run': [
+    execPermission,
+    {
+      group: '',
+      resource: 'pods',
+      verbs: ['create', 'delete', 'patch'],
+      why: 'run it in a temporary copy of a container that cannot start, and hold the original down meanwhile',
+    },
+  ],
+  'setting.change': [
+    ...['deployments', 'statefulsets', 'daemonsets'].map((name) => patch('apps', name, 'set a variable, or restart')),
+    patch('', 'configmaps', 'edit a mounted file or a variable'),
+    patch('', 'pods', 'have the kubelet update a mounted file at once'),
+    evict,
+  ],
   'evidence.save-pod': [],
   'instance.isolate': toIsolate,
   'instance.unisolate': toIsolate,

@@ -5,6 +5,7 @@ import {
   type ContainerSetup,
   isHostCapability,
 } from '../../model/investigation/container-setup.ts';
+import type { HostAccess } from '../../model/refusals/host-control.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnObjectSecrets } from '../../model/secrets/learn-secrets.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
@@ -15,9 +16,12 @@ interface MountedConfigMap {
   readonly items?: readonly { readonly key: string; readonly path: string }[];
 }
 
-interface PodContainer {
+export interface PodContainer {
   readonly name: string;
   readonly image?: string;
+  readonly imagePullPolicy?: string;
+  readonly restartPolicy?: string;
+  readonly volumeDevices?: readonly { readonly name: string }[];
   readonly command?: readonly string[];
   readonly args?: readonly string[];
   readonly securityContext?: {
@@ -28,7 +32,7 @@ interface PodContainer {
   readonly env?: readonly {
     readonly name: string;
     readonly value?: string;
-    readonly valueFrom?: Readonly<Record<string, { readonly name?: string; readonly key?: string }>>;
+    readonly valueFrom?: Readonly<Record<string, { readonly name?: string; readonly key?: string; readonly fieldPath?: string }>>;
   }[];
   readonly envFrom?: readonly { readonly prefix?: string; readonly configMapRef?: { readonly name: string } }[];
   readonly volumeMounts?: readonly {
@@ -46,10 +50,11 @@ interface PodVolume {
   readonly projected?: { readonly sources?: readonly { readonly configMap?: MountedConfigMap }[] };
 }
 
-interface PodSpec {
+export interface PodSpec {
   readonly hostPID?: boolean;
   readonly securityContext?: { readonly runAsUser?: number };
   readonly containers: readonly PodContainer[];
+  readonly initContainers?: readonly PodContainer[];
   readonly volumes?: readonly PodVolume[];
 }
 
@@ -70,7 +75,7 @@ export async function readPodSetup(
   const [namespace = ''] = id.split('/');
   const pod = await api.request({ path: kubeCollectionPath('pods', namespace, name), signal });
   const { spec } = pod as { spec: PodSpec };
-  const { containers, volumes = [], hostPID } = spec;
+  const { containers, volumes = [] } = spec;
   learnObjectSecrets(containers);
   const maps = new Map<string, ReturnType<ConfigMapReader>>();
   const dataOf: ConfigMapReader = (map) =>
@@ -117,13 +122,25 @@ export async function readPodSetup(
     processes: [],
     files: (await Promise.all(files)).flat(),
     containers: await Promise.all(containers.map((container) => factsOf(container, spec, dataOf))),
+    ...podHostAccessOf(spec),
+  };
+}
+
+/** What a pod's containers may do to their node. */
+export function podHostAccessOf({ containers, volumes = [], hostPID }: PodSpec): HostAccess {
+  return {
     privileges: [
       ...(hostPID ? ['hostPID'] : []),
       ...containers.flatMap(({ securityContext: { privileged, capabilities } = {} }) =>
         privileged ? 'privileged' : (capabilities?.add ?? []).filter(isHostCapability),
       ),
     ],
-    hostMounts: mounts.flatMap(({ hostPath, readOnly }) => (hostPath ? { ...hostPath, isWritable: !readOnly } : [])),
+    hostMounts: containers
+      .flatMap(({ volumeMounts = [] }) => volumeMounts)
+      .flatMap(({ name, readOnly }) => {
+        const hostPath = volumes.find((volume) => volume.name === name)?.hostPath;
+        return hostPath ? { path: hostPath.path, isWritable: !readOnly } : [];
+      }),
   };
 }
 

@@ -18,12 +18,14 @@ import type { KnativeRoute, ScaledObject } from './serverless/resources.ts';
 import { cachedDeployerOf } from './sources/cached-sources.ts';
 import { probeStartupAllowanceMs } from './startup.ts';
 import { summarizePodTemplate, templateConfigMaps, templateHostDigests } from './templates.ts';
+import { holdAnnotation } from './written/pod-hold.ts';
 
 const podAnnotations = [
   ...Object.keys(podProtectionAnnotations),
   'homeostat.dev/idempotent',
   'homeostat.dev/standby',
   'homeostat.dev/dismiss',
+  holdAnnotation,
 ];
 
 /**

@@ -33,6 +33,7 @@
 {{- end -}}
 {{- if or .Values.revertChanges .Values.undoNamespaces }}{{ $rules = concat $rules $known.revertChanges }}{{ end -}}
 {{- if .Values.patchResources }}{{ $rules = concat $rules $known.patchResources }}{{ end -}}
+{{- if .Values.writtenRepairNamespaces }}{{ $rules = concat $rules $known.writtenRepairs }}{{ end -}}
 {{- if $preset }}{{ $rules = list }}{{ end -}}
 {{- if .Values.isolatePods }}{{ $rules = concat $rules $known.isolatePods }}{{ end -}}
 {{- if .Values.warmUpServerless }}{{ $rules = concat $rules $known.warmUpServerless }}{{ end -}}
@@ -83,7 +84,7 @@
 {{/* That list, as JSON. Without `writeNamespaces`, it holds only the namespaces that the owner has named for other writes. */}}
 {{- define "homeostat.writeNamespaces" -}}
 {{- $named := list -}}
-{{- range ternary (list .Values.writeNamespaces) (list .Values.undoNamespaces .Values.execNamespaces) (kindIs "slice" .Values.writeNamespaces) -}}
+{{- range ternary (list .Values.writeNamespaces) (list .Values.undoNamespaces .Values.execNamespaces .Values.writtenRepairNamespaces) (kindIs "slice" .Values.writeNamespaces) -}}
 {{- if kindIs "slice" . }}{{ $named = concat $named . }}{{ end -}}
 {{- end -}}
 {{- if and .Release.IsUpgrade (kindIs "invalid" .Values.writeNamespaces) -}}
@@ -170,6 +171,8 @@
 {{- $isOptedIn := or (ne $action "change.revert") $.Values.revertChanges ($.Values.policy).extends -}}
 {{- /* No wildcard grants containment, a warm-up or a patch. */ -}}
 {{- if has $action (list "instance.isolate" "instance.unisolate" "evidence.save-pod" "workload.keep-warm" "resource.patch") }}{{ $isOptedIn = has $action $rule.actions }}{{ end -}}
+{{- /* Only `writtenRepairNamespaces` grants these, whatever the rules say. */ -}}
+{{- if has $action (list "command.run" "setting.change") }}{{ $isOptedIn = false }}{{ end -}}
 {{- if and $isOptedIn (ne (include "homeostat.mode" $) "observe") (ne $rule.effect "deny") (or (has $action $rule.actions) (has "*" $rule.actions)) -}}
 {{- range $rights -}}
 {{- /* No preset undoes a protection. */ -}}

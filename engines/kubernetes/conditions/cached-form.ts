@@ -4,8 +4,9 @@ import { learnObjectSecrets, learnSettingSecrets } from '../../../model/secrets/
 import type { KubeCollectionName } from '../collections.ts';
 import { configMapHostDigests } from '../config-map-hosts.ts';
 import { internByKey } from '../interned.ts';
-import type { KubernetesObject } from '../objects.ts';
+import type { KubernetesObject, Pod } from '../objects.ts';
 import { trimKubeObjectForCache } from '../slim.ts';
+import { withoutHold } from '../written/pod-hold.ts';
 import { hostAddressesInConfigValue } from './addresses.ts';
 import { expandListField, firstValueAtFieldPath, locateFields } from './field-paths.ts';
 import type { CachedConfigMap, DeclaredPodSpec, KubeLabels, PodSpec } from './shapes.ts';
@@ -14,7 +15,8 @@ import type { CachedConfigMap, DeclaredPodSpec, KubeLabels, PodSpec } from './sh
  * Reduces a Kubernetes object to what the cache stores. That is the trimmed object plus its pod spec or ConfigMap data,
  * with secrets redacted, and from then on known by their value.
  */
-export function toCachedKubeObject(name: KubeCollectionName, whole: KubernetesObject): KubernetesObject {
+export function toCachedKubeObject(name: KubeCollectionName, given: KubernetesObject): KubernetesObject {
+  const whole = name === 'pods' ? withoutHold(given as Pod) : given;
   const object = trimKubeObjectForCache(name, whole);
   if (name !== 'pods' && name !== 'events')
     for (const shown of [whole.metadata.name, whole.metadata.namespace]) knownSecrets.addPublicName(shown ?? '');

@@ -5,6 +5,7 @@ import { parsePatchText } from '../../../model/patches/parse-patch.ts';
 import { type PatchPreview, type PatchRequest, patchActionOf } from '../../../model/patches/resource-patch.ts';
 import { actionOn } from '../../agent/guard/fixture.ts';
 import { until } from '../fixture/until.ts';
+import { commandStep, prepared, variableStep } from '../written/steps.ts';
 import type { KubernetesApp } from './kubernetes-app.ts';
 import { type Kind, kinds, type Owner, ownerMarks, strategies } from './kubernetes-shapes.ts';
 import { type Sidecar, sidecars } from './kubernetes-sidecars.ts';
@@ -45,6 +46,18 @@ const patching =
     if (!preview.ok) throw new Error(JSON.stringify(preview));
     return patchActionOf(preview);
   };
+
+const changing =
+  (name: string): Spec =>
+  async (app) => {
+    await app.see();
+    return prepared(app.actuator, variableStep(app.id, name, '2'));
+  };
+
+const staleCommand: Spec = async (app, name) => {
+  const spec = await prepared(app.actuator, commandStep((await onPod()(app, name)).target.id, 'true'));
+  return { ...spec, params: { command: { ...spec.params.command, revision: 'an-earlier-pod' } } };
+};
 
 const reverting =
   (fields: (app: KubernetesApp) => object = () => ({})): Spec =>
@@ -208,6 +221,12 @@ const variants: Record<KubernetesAction, readonly [Variant, ...Variant[]]> = {
     { ...scalable, owners: ['HPA'], name: 'of its HPA', spec: patching('maxReplicas=3', 'HorizontalPodAutoscaler') },
     { ...dropsPods, name: 'to fewer nodes', spec: patching('nodeSelector.disk=ssd') },
     { ...dropsPods, name: 'to no node', spec: patching('nodeSelector.disk=sdd') },
+  ],
+  // No container runs here, so only the preview and the refusal are real. `written-kubernetes.test.ts` runs commands.
+  'command.run': [{ ...once, name: 'for a replaced pod', isRefused: true, spec: staleCommand }],
+  'setting.change': [
+    { ...patchable, rolls: true, spec: changing('LEVEL') },
+    { ...plain, name: 'of its ConfigMap', rolls: true, spec: changing('SIZE') },
   ],
   'evidence.save-pod': [{ ...once, spec: onPod() }],
   'instance.isolate': [{ ...plain, ...isolating, spec: onPod() }],

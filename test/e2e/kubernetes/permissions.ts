@@ -22,7 +22,7 @@ import {
 
 /** The permissions of reverts, patches and isolation are opt-in. */
 const grantedByMode = kubernetesActions.filter(
-  (name) => !/^change\.|^resource\.|isolate$|warm$|^evidence\./.test(name),
+  (name) => !/^(change|command|setting)\.|^resource\.|isolate$|warm$|^evidence\./.test(name),
 );
 const onNodes = ['node.cordon', 'node.drain', 'node.uncordon'] as const;
 const cases: readonly [mode: string, inOneNamespace: boolean, refused: readonly KubernetesAction[]][] = [
