@@ -10,6 +10,7 @@ import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { createLazyDockerClient, dockerErrorStatus } from './client.ts';
 import { configPlacesOf, sourceOfPath } from './config-paths.ts';
+import { hostAccessOf } from './host-access.ts';
 import { hasAllBindSources } from './mounted-configs.ts';
 import { listOnHost, readMountedFiles } from './mounted-files.ts';
 import { containerSettings } from './queries.ts';

@@ -5,7 +5,13 @@ import type { RbacRule } from './permissions.ts';
 export type ScopedPermission = RbacRule & { readonly namespace: string };
 
 /** Asks the API server about the agent itself, which changes nothing. */
-export async function selfReview<Status>(api: KubernetesApi, group: string, kind: string, signal: AbortSignal, more = {}) {
+export async function selfReview<Status>(
+  api: KubernetesApi,
+  group: string,
+  kind: string,
+  signal: AbortSignal,
+  more = {},
+) {
   const body = { apiVersion: `${group}/v1`, kind, ...more };
   const path = `/apis/${group}/v1/${kind.toLowerCase()}s`;
   return ((await api.request({ method: 'POST', path, body, signal })) as { readonly status: Status }).status;

@@ -105,7 +105,12 @@ const {
 async function reviewerOf(api: KubernetesApi, signal: AbortSignal) {
   const has = (permission: ScopedPermission) => hasKubePermission(api, permission, signal);
   // Servers before 1.28 do not support SelfSubjectReview.
-  const user = await selfReview<{ userInfo: { username: string } }>(api, 'authentication.k8s.io', 'SelfSubjectReview', signal).then(
+  const user = await selfReview<{ userInfo: { username: string } }>(
+    api,
+    'authentication.k8s.io',
+    'SelfSubjectReview',
+    signal,
+  ).then(
     ({ userInfo }) => userInfo.username,
     () => 'USER',
   );

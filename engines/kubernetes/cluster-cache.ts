@@ -2,7 +2,6 @@ import type { Clock, Timer } from '../../agent/ports.ts';
 import { allowedMs } from '../../model/deadline.ts';
 import { durationText } from '../../model/text.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
-import { isTemporaryCopy } from './written/pod-hold.ts';
 import { headroomPlaceholderLabel } from '../shared/kube-headroom-settings.ts';
 import {
   type KubeCollectionName,
@@ -16,6 +15,7 @@ import { toCachedKubeObject } from './conditions/cached-form.ts';
 import { KubeListWatch, type KubeObjectUpdate } from './list-watch.ts';
 import type { KubernetesObject, Pod } from './objects.ts';
 import { withServedStrimziVersion } from './strimzi/versions.ts';
+import { isTemporaryCopy } from './written/pod-hold.ts';
 
 /** The last known objects of a cluster. */
 export interface KubeObjects {

@@ -4,15 +4,12 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { ResourceScope } from '../../model/changes/revertible-change.ts';
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { AcceptedPatchPreview, PatchPreview, PatchRequest } from '../../model/patches/resource-patch.ts';
+import type { AgentPaths } from '../../model/refusals/host-control.ts';
 import { actionDeduplicator } from '../shared/action-deduplicator.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { type Preflight, preflightOf } from '../shared/preflight.ts';
-import type { AgentPaths } from '../../model/refusals/host-control.ts';
 import { CommandCalls } from '../shared/written/command-calls.ts';
 import { writtenPreviewOf } from '../shared/written/refused-step.ts';
-import { previewKubeCommand, runKubeCommand } from './written/command.ts';
-import { PodCopies } from './written/command-copy.ts';
-import { changeKubeSetting, previewKubeSetting, readBackKubeSetting } from './written/setting.ts';
 import { type KubeActionCall, type KubeActionCallOf, kubeErrorToActionResponse } from './action-call.ts';
 import { applyKubeObjectEdit, readBackKubeObjectEdit } from './apply-edit.ts';
 import type { KubeClusterWatch } from './cluster-watch.ts';
@@ -29,6 +26,9 @@ import { readOnlyKubeApi } from './read-only-api.ts';
 import { strategyRestorer } from './rollout/restore-strategies.ts';
 import { runInPods } from './run-command.ts';
 import { actionsThatAskReconcilers } from './sources/reconcilers.ts';
+import { previewKubeCommand, runKubeCommand } from './written/command.ts';
+import { PodCopies } from './written/command-copy.ts';
+import { changeKubeSetting, previewKubeSetting, readBackKubeSetting } from './written/setting.ts';
 
 export interface KubernetesActuatorOptions extends KubeRevertOptions, Pick<KubeActionCall, 'drifts'> {
   readonly open: () => Promise<KubernetesApi>;
@@ -69,8 +69,12 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
       const call = await begin(given, preflight);
       const { spec } = call;
       if (spec.name === 'command.run')
-        return await runKubeCommand({ ...call, spec, ...stepContext(options) }, watchOf(options), copies, await options.open())
-          .catch((error) => kubeErrorToActionResponse(error, { ...call, sent: { count: 0, isOpen: false } }));
+        return await runKubeCommand(
+          { ...call, spec, ...stepContext(options) },
+          watchOf(options),
+          copies,
+          await options.open(),
+        ).catch((error) => kubeErrorToActionResponse(error, { ...call, sent: { count: 0, isOpen: false } }));
       if (given.command) return await runInPods(call, given.command, options.watch?.() ?? null);
       return await perform(call as KubeActionCall<SupportedSpec>, options).catch((error) =>
         kubeErrorToActionResponse(error, call),
@@ -134,9 +138,15 @@ function watchOf({ watch }: KubernetesActuatorOptions): KubeClusterWatch {
   return found;
 }
 
-const knownCluster = (options: KubernetesActuatorOptions) => ({ graph: watchOf(options).graph(), history: options.reverts.history });
+const knownCluster = (options: KubernetesActuatorOptions) => ({
+  graph: watchOf(options).graph(),
+  history: options.reverts.history,
+});
 
-const stepContext = (options: KubernetesActuatorOptions) => ({ graph: watchOf(options).graph(), agentPaths: options.agentPaths });
+const stepContext = (options: KubernetesActuatorOptions) => ({
+  graph: watchOf(options).graph(),
+  agentPaths: options.agentPaths,
+});
 
 const writtenPreviewer = (options: KubernetesActuatorOptions) =>
   writtenPreviewOf(async (request) => {
@@ -201,7 +211,8 @@ async function inspectEffect(
   if (spec.name === 'change.revert') return readBackRevert({ ...call, spec }, options);
   if (spec.name === 'resource.patch')
     return readBackKubePatch({ ...call, spec, ...knownCluster(options) }, pullRequests);
-  if (spec.name === 'setting.change') return readBackKubeSetting({ ...call, spec, ...stepContext(options) }, pullRequests);
+  if (spec.name === 'setting.change')
+    return readBackKubeSetting({ ...call, spec, ...stepContext(options) }, pullRequests);
   if (spec.name === 'instance.restart') return readBackPodReplacement(call, intendedAtMs);
   if (spec.name === 'job.restart') return readBackJobRestart(call);
   if (spec.name === 'evidence.save-pod') return capturePodEvidence(call, podInSlot(spec.target.id));

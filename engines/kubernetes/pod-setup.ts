@@ -32,7 +32,9 @@ export interface PodContainer {
   readonly env?: readonly {
     readonly name: string;
     readonly value?: string;
-    readonly valueFrom?: Readonly<Record<string, { readonly name?: string; readonly key?: string; readonly fieldPath?: string }>>;
+    readonly valueFrom?: Readonly<
+      Record<string, { readonly name?: string; readonly key?: string; readonly fieldPath?: string }>
+    >;
   }[];
   readonly envFrom?: readonly { readonly prefix?: string; readonly configMapRef?: { readonly name: string } }[];
   readonly volumeMounts?: readonly {

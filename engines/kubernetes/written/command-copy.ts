@@ -42,7 +42,8 @@ async function waitFor(what: string, isReached: (waitedMs: number) => Promise<bo
 /** The same image, user, variables, volumes and node, but no label or port by which others would reach it. */
 function copyOf(pod: WholePod, container: PodContainer): object {
   const { name, namespace, uid, labels, annotations } = pod.metadata;
-  const without = (from: object, keys: RegExp) => Object.fromEntries(Object.entries(from).filter(([key]) => !keys.test(key)));
+  const without = (from: object, keys: RegExp) =>
+    Object.fromEntries(Object.entries(from).filter(([key]) => !keys.test(key)));
   // The original's name may choose its folder on a volume.
   const ownValues = new Map([
     ['metadata.name', name],
@@ -59,7 +60,9 @@ function copyOf(pod: WholePod, container: PodContainer): object {
   const volumes = pod.spec.volumes
     ?.filter((volume) => used.includes(volume.name))
     .map((volume) =>
-      'ephemeral' in volume ? { name: volume.name, persistentVolumeClaim: { claimName: `${name}-${volume.name}` } } : volume,
+      'ephemeral' in volume
+        ? { name: volume.name, persistentVolumeClaim: { claimName: `${name}-${volume.name}` } }
+        : volume,
     );
   const imagePullPolicy = container.imagePullPolicy === 'Never' ? 'Never' : 'IfNotPresent';
   const kept = without(container, /^(args|ports|lifecycle|\w+Probe|restartPolicy\w*|resizePolicy)$/);
@@ -105,7 +108,11 @@ async function release(api: KubernetesApi, known: Pick<Pod, 'metadata'>): Promis
   const stillHeld = allContainersOf(pod.spec).flatMap(({ name, image }) => (image === heldImage ? name : []));
   const images = new Map([...heldImagesOf(pod)].filter(([name]) => stillHeld.includes(name)));
   const request = holdRequest(pod, images, undefined);
-  await api.request({ ...request, path: `${request.path}?fieldManager=${agentKubeFieldManagerName}`, signal: patiently() });
+  await api.request({
+    ...request,
+    path: `${request.path}?fieldManager=${agentKubeFieldManagerName}`,
+    signal: patiently(),
+  });
 }
 
 /** Runs commands in temporary copies of containers that cannot start, and ends the holds that a dead agent has left. */
@@ -177,7 +184,9 @@ function untilStopped(api: KubernetesApi, pod: WholePod, held: readonly PodConta
     const now = await readPod(api, pathOf(pod));
     if (now?.metadata.uid !== pod.metadata.uid) throw new Error('the pod has been replaced');
     const states = held.map(({ name }) => statusOf(now, name)?.state);
-    return states.every((state) => !state?.running && (state?.waiting?.reason === 'InvalidImageName' || waitedMs > holdTakesMs));
+    return states.every(
+      (state) => !state?.running && (state?.waiting?.reason === 'InvalidImageName' || waitedMs > holdTakesMs),
+    );
   });
 }
 
@@ -187,7 +196,9 @@ function untilStarted(api: KubernetesApi, copyPath: string, container: string): 
     if (copy === null) throw new Error('somebody else has removed the copy');
     const state = statusOf(copy, container)?.state;
     if (copy.status.phase === 'Failed' || state?.terminated)
-      throw new Error(`the copy failed (${copy.status.reason ?? state?.terminated?.reason}); its image needs sh and sleep`);
+      throw new Error(
+        `the copy failed (${copy.status.reason ?? state?.terminated?.reason}); its image needs sh and sleep`,
+      );
     return state?.running !== undefined;
   });
 }

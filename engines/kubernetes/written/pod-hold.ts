@@ -21,10 +21,9 @@ export const isHeld = ({ metadata }: KubernetesObject): boolean => metadata.anno
 /** The images that a hold has replaced, by the names of their containers. */
 export const heldImagesOf = ({ metadata }: KubernetesObject): ReadonlyMap<string, string> =>
   new Map(
-    [...(metadata.annotations?.[holdAnnotation] ?? '').matchAll(/([^\s=]+)=(\S+)/g)].map(([, name = '', image = '']) => [
-      name,
-      image,
-    ]),
+    [...(metadata.annotations?.[holdAnnotation] ?? '').matchAll(/([^\s=]+)=(\S+)/g)].map(
+      ([, name = '', image = '']) => [name, image],
+    ),
   );
 
 /** A held pod as the diagnosis must see it: still crashing, and not with a bad image. */

@@ -4,8 +4,8 @@ import { holds } from '../../../model/refusals/host-control.ts';
 import { refusedStep } from '../../shared/written/refused-step.ts';
 import { variableProblems } from '../../shared/written/variable-edit.ts';
 import { type FetchedKubeObject, hasHttpStatus } from '../action-call.ts';
-import { valueAtPath } from '../paths.ts';
 import { fetchPatchTarget } from '../patch/dry-run.ts';
+import { valueAtPath } from '../paths.ts';
 import type { PodContainer, PodSpec } from '../pod-setup.ts';
 import { allContainersOf, type KubeStepAccess } from './step-checks.ts';
 
@@ -56,7 +56,9 @@ function inTemplate({ workload, container }: SettingSubject, name: string, index
 /** Null if the ConfigMap does not exist. */
 async function inConfigMap(access: KubeStepAccess, { workload }: SettingSubject, name: string, key: string) {
   const ref = { kind: 'ConfigMap', namespace: workload.object.metadata.namespace ?? null, name };
-  const found = await fetchPatchTarget(access, ref).catch((error) => (hasHttpStatus(error, 404) ? null : Promise.reject(error)));
+  const found = await fetchPatchTarget(access, ref).catch((error) =>
+    hasHttpStatus(error, 404) ? null : Promise.reject(error),
+  );
   if (found === null) return null;
   const { data = {} } = found.object as { readonly data?: Readonly<Record<string, string>> };
   const { [key]: _, ...others } = data;
@@ -69,7 +71,11 @@ async function inConfigMap(access: KubeStepAccess, { workload }: SettingSubject,
 }
 
 /** The declaration that is in force. A new variable goes into the template. */
-export async function placeOfVariable(access: KubeStepAccess, subject: SettingSubject, name: string): Promise<SettingPlace> {
+export async function placeOfVariable(
+  access: KubeStepAccess,
+  subject: SettingSubject,
+  name: string,
+): Promise<SettingPlace> {
   const { env = [], envFrom = [] } = subject.container;
   const entry = env.findLast((one) => one.name === name);
   const { secretKeyRef, configMapKeyRef: { name: map, key = '' } = {} } = entry?.valueFrom ?? {};

@@ -52,7 +52,9 @@ const refreshTakesMs = 3 * secondMs;
 const workloadsIn = ({ graph }: KubeStepAccess, id: string) => graph.workloadsIn(id.split('/')[0] ?? '');
 
 async function subjectOf(access: KubeStepAccess, id: string, name: string | null): Promise<SettingSubject> {
-  const known = workloadsIn(access, id).find(({ ref }) => kubeWorkloadKinds.includes(ref.kind) && cacheIdOf(ref) === id);
+  const known = workloadsIn(access, id).find(
+    ({ ref }) => kubeWorkloadKinds.includes(ref.kind) && cacheIdOf(ref) === id,
+  );
   if (known === undefined) throw refusedStep('WRITTEN_INVALID', stepProblems.noTarget, id);
   const workload = await fetchPatchTarget(access, known.ref);
   const spec = templateSpecOf(workload.object);
@@ -65,12 +67,21 @@ async function subjectOf(access: KubeStepAccess, id: string, name: string | null
  * What another value changes, and the workloads that see it.
  * @throws if an operator would revert it, or one of those workloads can control the host or the agent
  */
-function changeOf(access: KubeStepAccess, { found: { object: before }, withValue }: SettingPlace, value: string | null) {
+function changeOf(
+  access: KubeStepAccess,
+  { found: { object: before }, withValue }: SettingPlace,
+  value: string | null,
+) {
   const operator = kubeOperatorOf(before);
   if (operator !== null) throw refusedStep('WRITTEN_INVALID', generated, operator);
   const after = withValue(value);
   const differences = diffPatchedContent(before, after);
-  const { workloadIds } = workloadsOfPatch(access.graph, { ref: objectRefOf(before.kind, before), before, after, differences });
+  const { workloadIds } = workloadsOfPatch(access.graph, {
+    ref: objectRefOf(before.kind, before),
+    before,
+    after,
+    differences,
+  });
   for (const reader of workloadsIn(access, kubeIdOf(before)))
     if (workloadIds.includes(cacheIdOf(reader.ref)))
       assertPodConfined(access, cacheIdOf(reader.ref), declaredPodSpecOf(reader).spec as PodSpec);
@@ -107,7 +118,11 @@ export async function previewKubeSetting(access: KubeStepAccess, request: Settin
     applies: rolls ? 'recreate' : 'nothing',
     workloadIds: [...new Set([target.id, ...workloadIds])],
     discards: rolls ? null : [],
-    source: sourceOfChange(object, differences) ?? { owner: `${object.kind} ${kubeIdOf(object)}`, field, reverts: 'never' },
+    source: sourceOfChange(object, differences) ?? {
+      owner: `${object.kind} ${kubeIdOf(object)}`,
+      field,
+      reverts: 'never',
+    },
   };
   return { name: 'setting.change', target, params: { setting, restore: 'after' } };
 }
@@ -137,7 +152,11 @@ async function editsOf(call: SettingCall) {
   const fields = fieldsToRestore(found.object, changeOf(call, at.place, at.wanted).differences, 'after');
   const write: KubeObjectEdit = { ...found, fields, words: `${restore === 'after' ? 'Change' : 'Restore'} ${name}` };
   const needsRestart = setting.applies === 'recreate' && found !== subject.workload;
-  return { write, workload: subject.workload, restart: needsRestart ? buildRestartAnnotationEdit(call, subject.workload) : null };
+  return {
+    write,
+    workload: subject.workload,
+    restart: needsRestart ? buildRestartAnnotationEdit(call, subject.workload) : null,
+  };
 }
 
 export async function changeKubeSetting(
@@ -149,7 +168,11 @@ export async function changeKubeSetting(
   if ('status' in edits) return edits;
   const { write, workload, restart } = edits;
   if (restart)
-    await sendKubeDryRun(call, { method: 'PATCH', path: restart.path, body: toJsonPatch(restart.object, restart.fields) });
+    await sendKubeDryRun(call, {
+      method: 'PATCH',
+      path: restart.path,
+      body: toJsonPatch(restart.object, restart.fields),
+    });
   const answer = await applyKubeObjectEdit(call, write, pullRequests);
   if (answer.status !== 'ok' || reconcilingOwnerOf(write.object) !== null) return answer;
   if (call.spec.params.setting.applies === 'nothing')
@@ -172,7 +195,9 @@ async function refreshVolumes(call: SettingCall, members: readonly PodWithReplic
     // The cache has too few annotations to tell whether the pod has any.
     return call.api
       .request({ path, signal: call.signal })
-      .then((whole) => sendKubeMutation(call, { method: 'PATCH', path, body: toJsonPatch(whole, [{ at, to: call.actionId }]) }));
+      .then((whole) =>
+        sendKubeMutation(call, { method: 'PATCH', path, body: toJsonPatch(whole, [{ at, to: call.actionId }]) }),
+      );
   };
   const results = await Promise.allSettled(own.map(touch));
   if (results.some(({ status }) => status === 'rejected')) return 'its pods see the file within two minutes';
@@ -180,11 +205,15 @@ async function refreshVolumes(call: SettingCall, members: readonly PodWithReplic
   return 'its pods were told to load the file';
 }
 
-export async function readBackKubeSetting(call: SettingCall, pullRequests: PullRequestTracker): Promise<EngineActionResponse> {
+export async function readBackKubeSetting(
+  call: SettingCall,
+  pullRequests: PullRequestTracker,
+): Promise<EngineActionResponse> {
   const edits = await editsOf(call);
   if ('status' in edits) return partialActionResponse(edits.detail);
   const { write, restart } = edits;
   const answer = await readBackKubeObjectEdit(call, write, pullRequests);
-  if (answer.status !== 'ok' || !restart || fieldsNotAtDesiredValue(restart.object, restart.fields).length === 0) return answer;
+  if (answer.status !== 'ok' || !restart || fieldsNotAtDesiredValue(restart.object, restart.fields).length === 0)
+    return answer;
   return { status: 'partial', detail: `${call.spec.target.id} is not restarted yet`, resumable: true };
 }

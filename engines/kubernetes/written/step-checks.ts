@@ -36,7 +36,12 @@ export function containerNamed(spec: PodSpec, name: string | undefined, owner: s
  * @param id `NAMESPACE/NAME`
  * @param target an init container counts only if the step is for it, since the others have ended
  */
-export function assertPodConfined({ agentPaths }: KubeStepAccess, id: string, spec: PodSpec, target?: PodContainer): void {
+export function assertPodConfined(
+  { agentPaths }: KubeStepAccess,
+  id: string,
+  spec: PodSpec,
+  target?: PodContainer,
+): void {
   const [namespace = ''] = id.split('/');
   if (namespace === readOwnNamespace() || systemNamespace.test(namespace))
     throw refusedStep('WRITTEN_NOT_CONFINED', problems.namespace, namespace);
@@ -53,7 +58,9 @@ export function assertPodConfined({ agentPaths }: KubeStepAccess, id: string, sp
 /** The application is the namespace, and the Services that the agent watches. */
 export function assertHostsOfNamespace({ api, signal, graph }: KubeStepAccess, namespace: string, text: string) {
   const pods = graph.all('pods', namespace).map(({ metadata }) => metadata);
-  const members = pods.flatMap(({ name, labels }) => (labels?.['statefulset.kubernetes.io/pod-name'] ? `${name}.` : []));
+  const members = pods.flatMap(({ name, labels }) =>
+    labels?.['statefulset.kubernetes.io/pod-name'] ? `${name}.` : [],
+  );
   const services = graph.all('services').flatMap(({ metadata: { name, namespace: own } }) => {
     const qualified = ['', '.svc', '.svc.cluster.local'].map((domain) => `${name}.${own}${domain}`);
     if (own !== namespace) return qualified;
@@ -62,6 +69,8 @@ export function assertHostsOfNamespace({ api, signal, graph }: KubeStepAccess, n
   const specs = graph.workloadsIn(namespace).map((one) => JSON.stringify(declaredPodSpecOf(one).spec));
   return assertKnownHosts(text, [...services, ...pods.map(({ name }) => name), ...specs], async () => {
     const list = await api.request({ path: kubeCollectionPath('configmaps', namespace), signal });
-    return (list as { items: { data?: Record<string, string> }[] }).items.flatMap(({ data = {} }) => Object.values(data));
+    return (list as { items: { data?: Record<string, string> }[] }).items.flatMap(({ data = {} }) =>
+      Object.values(data),
+    );
   });
 }

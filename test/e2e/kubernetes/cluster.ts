@@ -8,7 +8,8 @@ import { parse, stringify } from 'yaml';
 
 export const repositoryRoot = join(import.meta.dirname, '../../..');
 export const exampleDir = join(repositoryRoot, 'examples/kubernetes');
-export const kubeconfig = join(exampleDir, '.run/kubeconfig');
+/** The variable names the example of another checkout, whose cluster already runs. */
+export const kubeconfig = join(process.env.HOMEOSTAT_KUBERNETES_EXAMPLE ?? exampleDir, '.run/kubeconfig');
 
 const programs = execFileSync('bash', ['-c', `. ${exampleDir}/settings.sh; printf %s $programs`], { encoding: 'utf8' });
 export const adminEnv = {
