@@ -1,5 +1,6 @@
 import type { Incident, IncidentState } from '../model/incident.ts';
 import { isPageOnlyPlan } from '../model/plan.ts';
+import { isReadingPlan } from '../model/plans/written-steps.ts';
 import { setIncidentState } from './analyze/incidents/incidents.ts';
 import { blockingIncidentOf } from './execute/blocking-incident.ts';
 import { type Executions, executionPhaseOf } from './execute/executor.ts';
@@ -56,7 +57,7 @@ function incidentStateOf(agent: StateScope, incident: Incident, decision: Decisi
     const diagnosis = agent.knowledge.diagnoses.get(incident.id);
     return diagnosis?.abstained == null ? 'open' : 'abstained';
   }
-  if (decision.outcome !== null) return wasRemediated(decision) ? 'open' : 'escalated';
+  if (decision.outcome !== null) return wasRemediated(decision) || isReadingPlan(decision.plan) ? 'open' : 'escalated';
   const phase = executionPhaseOf(agent.executions, decision.id);
   if (phase !== null) return phase === 'verifying' ? 'verifying' : 'acting';
   if (decision.approval?.state === 'requested') return 'waiting-approval';

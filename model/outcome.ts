@@ -13,6 +13,12 @@ export interface PredictionCheck {
   readonly hit: boolean | null;
 }
 
+/** Jobs that left a queue without being counted as done or failed. The count is an estimate. */
+export interface DroppedJobs {
+  readonly queueId: string;
+  readonly count: number;
+}
+
 /** The verification result of one decision. If nothing was measured it is `inconclusive`, never `succeeded`. */
 export interface Outcome {
   readonly type: 'outcome';
@@ -30,6 +36,8 @@ export interface Outcome {
   readonly work?: readonly WorkComparison[];
   /** For an undo: how the earlier state compared with the suspected one. */
   readonly experiment?: ExperimentResult;
+  /** The plan's commands made waiting jobs vanish. Its result is then never `succeeded`. */
+  readonly dropped?: readonly DroppedJobs[];
   readonly saidWas: readonly PredictionCheck[];
   readonly why: Statement;
 }

@@ -64,8 +64,8 @@ export function changeSetsView(
   inventory: Inventory | null,
   reader: ChangeReader,
 ): ChangeSetView[] {
-  const { recordedChanges = [], workloads = [] } = inventory ?? {};
-  const whyNotOf = (change: RecordedChange) => whyNotPermitted(change, workloads, reader);
+  const { recordedChanges = [] } = inventory ?? {};
+  const whyNotOf = (change: RecordedChange) => whyNotPermitted(change, reader);
   const deployOf = (changes: readonly RecordedChange[]) => {
     const first = changes.find(({ deploy }) => deploy);
     if (first?.deploy === undefined) return {};

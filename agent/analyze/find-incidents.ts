@@ -1,7 +1,7 @@
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import type { Forecast } from '../../model/prediction/forecast.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
@@ -140,7 +140,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
 function wasRepaired({ knowledge, analysis }: AnalysisScope, incident: Incident): boolean {
   const { decisionIds, workloadIds = [], openedAtMs } = incident;
   const decisions = decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []);
-  if (decisions.some(({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan))) return true;
+  if (decisions.some(({ plan, actions }) => actions.size > 0 && isAttempt(plan))) return true;
   const topology = analysis.context?.topology;
   const replicas = topology ? replicasOf(topology, [...withAllCallees(topology, workloadIds)].map(workloadRef)) : [];
   return replicas.some(({ startedAtMs }) => (startedAtMs ?? 0) > openedAtMs);

@@ -144,7 +144,8 @@ export function handleActionResponse(
     execution.call = { ...execution.call!, launchCause: answer.cause };
   if (answer.status === 'unknown' && answer.isInProgress && execution.phase === 'reading-back')
     return runTurn(executions, execution, context, (t) => awaitCallInProgress(t, callResultDetail(answer)));
-  if (answer.status === 'partial' && answer.resumable && execution.purpose !== 'finish')
+  const mayResume = execution.purpose !== 'finish' && execution.call?.spec.name !== 'command.run';
+  if (answer.status === 'partial' && answer.resumable && mayResume)
     return runTurn(executions, execution, context, (t) => resumePartialStep(t, callResultDetail(answer)));
   return dispatchEvent(executions, execution, context, answer.status, callResultDetail(answer));
 }

@@ -2,8 +2,8 @@ import type { Incident } from '../../model/incident.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { outcomeLabelOf } from '../../model/messages/outcome-label.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
 import { doneTitleOf, planTitleOf } from '../../model/plans/plan-title.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { AgentNotification } from '../core.ts';
 import { changesMadeBy } from '../knowledge/attempts.ts';
@@ -73,7 +73,7 @@ function describeEnding(knowledge: Knowledge, incident: Incident): Statement {
   if (manual) return templated(phrase('Last change by an operator: {0}'), manual.text);
   const last = incident.decisionIds
     .flatMap((id) => knowledge.decisions.get(id) ?? [])
-    .findLast((one) => one.plan.kind !== 'give-back' && !isPageOnlyPlan(one.plan) && changesMadeBy(one).length > 0);
+    .findLast((one) => one.plan.kind !== 'give-back' && isAttempt(one.plan) && changesMadeBy(one).length > 0);
   if (last === undefined) return templated(phrase('The agent ran no repair for this incident.'));
   const done = doneTitleOf(
     last.plan,
@@ -123,7 +123,7 @@ function noRepairLines(knowledge: Knowledge, incident: Incident, block: Remediat
     const { why, freedBy } = explainRemediationBlock(block, tried?.id, incident.id);
     return [templated(phrase('The recovery is not confirmed yet: {0}'), why), statement('freed-by-line', { freedBy })];
   }
-  if (tried?.outcome && !isPageOnlyPlan(tried.plan)) {
+  if (tried?.outcome && isAttempt(tried.plan)) {
     const { outcome, plan } = tried;
     const result = statement('about', { what: templated(outcomeLabelOf(outcome)), why: outcome.why });
     return [templated(phrase('Already tried: {0}. {1}'), planTitleOf(plan), result)];

@@ -2,9 +2,11 @@ import type { Action } from '../../model/action.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { ActionId } from '../../model/entity.ts';
+import { isReadingCommand } from '../../model/plans/written-steps.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
 import type { ActionCallResult, CoreRequest, StepResult } from '../core.ts';
+import { sanitizeEvidenceLines } from './evidence.ts';
 import { callResultDetail, type ExecutionContext, type Executions } from './execution.ts';
 import { readBackTimeoutMs } from './requests.ts';
 
@@ -76,10 +78,11 @@ export function handleLateResponse(
       state,
       ok: answer.status === 'ok',
       detail: isAwaited ? detail : statement('answered-late', { detail }),
+      ...('evidence' in answer && answer.evidence && { evidence: { text: sanitizeEvidenceLines(answer.evidence) } }),
     },
   ];
   const requests: CoreRequest[] = [];
-  if (state === 'answered' && !isAwaited) {
+  if (state === 'answered' && !isAwaited && !isReadingCommand(known.spec)) {
     const { decisionId, incidentId, spec } = known;
     const title = statement('late-effect', { call: actionId, action: spec.name, target: spec.target.id });
     const text = [statement('late-effect-told', { state: known.state, detail })];

@@ -1,6 +1,7 @@
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { isWorkProtectionVeto } from '../../model/inventory.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { aftermathMs } from '../analyze/diagnose/rank-changes.ts';
 import { queueDrainsInMs } from '../analyze/health/symptoms.ts';
@@ -22,7 +23,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
-import { isModelReading, type Planner } from '../plan/planner-state.ts';
+import { isModelReading, isModelWriting, type Planner } from '../plan/planner-state.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
@@ -33,7 +34,7 @@ export const unhandledMsMax = 50 * secondMs;
 const handOverMs = 20 * secondMs;
 /** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
 const planningMs = 3 * secondMs;
-/** Until this long after harm began, its page waits for a model that may still choose a trial. */
+/** Until this long after harm began, its page waits for a model that may still choose a trial, or write a repair. */
 const modelMayChooseMs = 150 * secondMs;
 /** How long an approved repair may run before its approver is paged again. */
 const approvedRepairMsMax = 5 * minuteMs;
@@ -62,7 +63,8 @@ interface PagingClocks {
  * 2. Harm pages after 90 s. A model that may choose a trial can put that off to 150 s, and an unattended trial to 5 min.
  *    An agent that repairs on proof pages at once if the guard has seen a danger in its repair, which waiting does not remove.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
- * 4. Nobody is paged again while a repair that they have approved is being judged.
+ * 4. A written repair pages at once, since only a person can run it. Rules 2 and 3 wait up to 150 s for a model that is writing one.
+ * 5. Nobody is paged again while a repair that they have approved is being judged.
  */
 export function reasonToPage(
   scope: PagingRuleScope,
@@ -80,6 +82,10 @@ export function reasonToPage(
   const hasHarmLasted = harmSinceMs !== null && nowMs - harmSinceMs >= harmPagesAfterMs;
   const isTrialAwaited = () => awaitsTrial(scope, incident, harmSinceMs, nowMs);
   const decision = lastDecision(scope.knowledge, incident);
+  if (awaitsPersonForWritten(scope.knowledge, incident) && !isTrialAwaited())
+    return harmSinceMs === null ? 'unhandled' : 'harm';
+  if (isModelWriting(scope.planner, incident.id) && nowMs - (harmSinceMs ?? incident.openedAtMs) < modelMayChooseMs)
+    return null;
   const isBeingPlanned = () =>
     !decision?.verdict &&
     (Math.abs(nowMs - incident.openedAtMs) < planningMs || mayChooseTrial(scope, incident, harmSinceMs ?? 0, nowMs));
@@ -103,6 +109,8 @@ export function leavesPageToRule(
   { decisionId, reason }: Pick<AgentNotification, 'decisionId' | 'reason'>,
 ): boolean {
   if (reason?.code === 'PLAN_AWAITS_MERGE') return false;
+  // The work looks well again, so the rule would tell nobody of the lost jobs.
+  if (decisionId !== null && scope.knowledge.decisions.get(decisionId)?.outcome?.dropped) return false;
   // The rule pages for no closed incident, so harm that had raised its severity must not silence this page.
   if (incident.resolvedAtMs !== null) return isHighSeverity({ severity: incident.signalSeverity ?? incident.severity });
   const trials = unattendedTrialsOf(scope, incident);
@@ -130,11 +138,20 @@ export function isUnhandled({ knowledge, monitor }: PagingRuleScope, incident: I
   // A plan that is still checking its preconditions does not count as under way.
   if (incident.waitsFor != null || (decision?.outcome === null && decision.actions.size > 0)) return false;
   if (isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) return true;
+  if (awaitsPersonForWritten(knowledge, incident)) return true;
   // Elsewhere a playbook pages for a broken stage of a pipeline, but no playbook runs without an engine.
   const { trust, severity, entity } = incident;
   if (trust === 'queried' && severity === 3 && !hasEngine(monitor.integrations) && monitor.pipeline.nodeOf(entity))
     return true;
   return isBlockedBeforeSloLoss(knowledge, incident) || isRefusedForGood(knowledge, incident, nowMs);
+}
+
+/** Whether the model's latest steps wait for an approver, or are shown for a person to run because the agent may not. */
+function awaitsPersonForWritten({ decisions }: Knowledge, { id }: Incident): boolean {
+  // A proposal is among its incident's decisions only once it runs.
+  const last = [...decisions.values()].findLast(({ plan }) => plan.incidentId === id && isWrittenPlan(plan));
+  if (last === undefined) return false;
+  return last.approval === null ? last.verdict?.effect === 'deny' : last.approval.state === 'requested';
 }
 
 const lastingDenials: readonly ReasonCode[] = [

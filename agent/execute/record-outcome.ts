@@ -4,6 +4,7 @@ import { phrase } from '../../model/messages/language.ts';
 import { type Outcome, type OutcomeResult, wasNotEnough } from '../../model/outcome.ts';
 import { isPatchPlan, type Plan } from '../../model/plan.ts';
 import { returnOf } from '../../model/plans/experiment.ts';
+import { isReadingPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { totalWork } from '../../model/telemetry/sli.ts';
@@ -12,6 +13,7 @@ import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from './execution.ts';
 import { withExperiment } from './experiment/outcome.ts';
 import { confirmsRepair } from './judge/attempt-work.ts';
+import { withDroppedJobs } from './judge/dropped-jobs.ts';
 import { checkPlanPredictions } from './prediction-checks.ts';
 
 /** How long a target stays quarantined unless an operator releases it: one year, in ms. */
@@ -52,7 +54,7 @@ export function recordOutcome(
   const { execution, executions, context, records } = turn;
   const { decisionId, incidentId } = execution.plan;
   executions.running.delete(decisionId);
-  const outcome = withExperiment(turn, {
+  const judged = withExperiment(turn, {
     type: 'outcome',
     decisionId,
     incidentId,
@@ -64,6 +66,7 @@ export function recordOutcome(
     ...(execution.work.length > 0 && { work: execution.work.slice(0, slisShownMax).map(comparisonOf) }),
     ...(result === 'succeeded' ? proofOf(execution, why) : { why }),
   });
+  const outcome = withDroppedJobs(turn, judged);
   records.push(outcome);
   return outcome;
 }
@@ -80,8 +83,14 @@ export function finishExecution(
   why: Statement,
 ): void {
   const { execution } = turn;
-  const outcome = recordOutcome(turn, result, undone, why);
-  if (result === 'succeeded' || execution.actionsSent === 0 || wasVerificationInterrupted({ why })) return;
+  // However it ends, a reading has repaired nothing and broken nothing.
+  const isReading = isReadingPlan(execution.plan);
+  const outcome = recordOutcome(turn, isReading ? 'inconclusive' : result, undone, why);
+  if (outcome.dropped && undone !== 'undo-failed') {
+    pageAboutOutcome(turn, outcome, []);
+    return;
+  }
+  if (isReading || result === 'succeeded' || execution.actionsSent === 0 || wasVerificationInterrupted({ why })) return;
   // The next plan follows at once, and the incident pages if there is none.
   if (wasNotEnough({ why })) return;
   // Do not quarantine or page for a failed patch. The patch rollout handles its own retries, rollbacks and pages.

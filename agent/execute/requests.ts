@@ -19,7 +19,9 @@ export const leasedCallMsMax = 20_000;
 const graceMs = 1_000;
 
 export function actionCallTimeoutMs(step: PlanStep, context: ExecutionContext): number {
-  return allowedMs(Math.min(step.timeoutMs, leasedCallMsMax), latencyOfStep(step, context), requestsIn.action);
+  // A command is one write, and its result cannot be asked for later.
+  const baseMs = step.action.name === 'command.run' ? step.timeoutMs : Math.min(step.timeoutMs, leasedCallMsMax);
+  return allowedMs(baseMs, latencyOfStep(step, context), requestsIn.action);
 }
 
 /** The time that a step has for all its calls and waits. */

@@ -1,23 +1,18 @@
 import type { Action } from '../../model/action.ts';
 import type { Plan } from '../../model/plan.ts';
+import { runsCommand } from '../../model/plans/written-steps.ts';
 import { statement } from '../../model/statement.ts';
 import type { StepResult } from '../core.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { isActionUnsettled, unsettledActions } from '../knowledge/restore.ts';
+import { continueAfterStep, failStep, isFailedCommand } from './after-step.ts';
 import type { Execution, ExecutionContext, Executions, ExecutionTransitionContext } from './execution.ts';
 import { createExecution, currentPlanStep, enterExecutionPhase, reasonWithDetail } from './execution.ts';
 import { failureOf } from './experiment/outcome.ts';
 import { trackUnansweredCall } from './late-responses.ts';
 import { readBackTimeoutMs, sendDueExecutionRequest } from './requests.ts';
 import { isStage } from './scaling-stages.ts';
-import {
-  beginCompletingHalfDoneStep,
-  beginPlanStep,
-  canCompleteHalfDoneStep,
-  failExecution,
-  undoNextStep,
-} from './undo.ts';
-import { beginVerification } from './verify.ts';
+import { beginCompletingHalfDoneStep, beginPlanStep, canCompleteHalfDoneStep, undoNextStep } from './undo.ts';
 
 /**
  * After a crash or failover, resumes every plan that has started but not ended. If a call has no recorded result, the
@@ -50,12 +45,14 @@ function rebuildExecution(decision: Decision, nowMs: number): Execution {
   const actions = actionsOf(decision);
   execution.actionsSent = sequenceNumberOf(lastOf(actions));
   execution.moves.push(...actions.flatMap(({ moves = [] }) => moves));
-  for (const { state, purpose, stepId, atMs, ok, spec } of actions) {
+  for (const action of actions) {
+    const { state, purpose, stepId, atMs, ok, spec } = action;
     execution.purpose = purpose;
     execution.stepIndex = decision.plan.steps.findIndex((step) => step.id === stepId);
     if (state !== 'answered') continue;
     // Cap the timestamp at now, so that a clock that ran ahead before the restart does not delay verification.
     execution.lastEffectAtMs = Math.min(atMs, nowMs);
+    if (isFailedCommand(action)) continue;
     // Use a set to avoid counting a step twice. A step that stopped halfway has a second action that completes it.
     if (purpose !== 'undo') execution.applied = [...new Set(execution.applied).add(execution.stepIndex)];
     // This undo stopped halfway, so its plan step still counts as applied.
@@ -129,11 +126,8 @@ function continueFrom(turn: ExecutionTransitionContext, last: Action): void {
     return;
   }
   if (last.state === 'refused' || last.ok === false) {
-    const code = last.state === 'refused' ? 'STEP_REFUSED' : 'STEP_PARTIAL';
-    failExecution(turn, {
-      result: 'error',
-      why: reasonWithDetail(code, statement('about', { what: last.stepId, why: last.detail ?? '' })),
-    });
+    const code = last.state === 'refused' ? 'STEP_REFUSED' : runsCommand(last.spec) ? 'STEP_FAILED' : 'STEP_PARTIAL';
+    failStep(turn, reasonWithDetail(code, statement('about', { what: last.stepId, why: last.detail ?? '' })));
     return;
   }
   if (execution.purpose === 'undo') {
@@ -141,9 +135,7 @@ function continueFrom(turn: ExecutionTransitionContext, last: Action): void {
     return;
   }
   execution.purpose = 'apply';
-  if (execution.stepIndex + 1 < execution.plan.steps.length) {
-    beginPlanStep(execution, execution.stepIndex + 1, context.nowMs);
-  } else beginVerification(execution, context.nowMs);
+  continueAfterStep(turn);
 }
 
 /** A decision's actions in the order in which they were issued. */

@@ -1,9 +1,11 @@
 import type { Action, ActionState } from '../../model/action.ts';
-import { bringsInstanceUp, isCustomAction } from '../../model/actions.ts';
+import { bringsInstanceUp } from '../../model/actions.ts';
 import { type ActionId, isSameEntity } from '../../model/entity.ts';
 import { isPreparationStep } from '../../model/plan.ts';
+import { runsCommand } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
+import { continueAfterStep, failStep, isFailedCommand, stopAtUnknownCommand } from './after-step.ts';
 import { waitForPreviousStepConditions } from './await-preparation.ts';
 import { verdictOnNextCall } from './call-verdict.ts';
 import {
@@ -31,7 +33,7 @@ import {
   failExecution,
   undoNextStep,
 } from './undo.ts';
-import { awaitObservationPeriod, beginVerification, recordEffectBaselines } from './verify.ts';
+import { awaitObservationPeriod, recordEffectBaselines } from './verify.ts';
 import { driftSourceOf, expectedMovesOf, stateBefore } from './verify-effects.ts';
 import { throughputBaselineOf } from './verify-throughput.ts';
 
@@ -69,7 +71,7 @@ export const checkGuardAndAct: ExecutionTransition = (turn) => {
   if (awaitCanary(turn) || awaitScaleOutStage(turn)) return;
   if (awaitObservationPeriod(turn) || waitForPreviousStepConditions(turn)) return;
   if (isNoLongerNeeded(turn)) {
-    nextStep(turn);
+    continueAfterStep(turn);
     return;
   }
   const verdict = verdictOnNextCall(turn);
@@ -259,7 +261,8 @@ export const onStepSucceeded: ExecutionTransition = (turn, detail) => {
     return;
   }
   if (execution.purpose === 'undo') {
-    execution.applied.pop();
+    // After a restart of the agent, the later steps without an undo are listed again.
+    execution.applied = execution.applied.filter((index) => index < execution.stepIndex);
     execution.undoneSteps += 1;
     undoNextStep(turn);
     return;
@@ -272,20 +275,14 @@ function completeStep(turn: ExecutionTransitionContext): void {
   const { execution, context } = turn;
   markApplied(execution);
   if (execution.experiment?.stage === 'canary') beginPlanStep(execution, execution.stepIndex, context.nowMs);
-  else nextStep(turn);
-}
-
-function nextStep(turn: ExecutionTransitionContext): void {
-  const { execution, context } = turn;
-  if (execution.stepIndex + 1 >= execution.plan.steps.length) beginVerification(execution, context.nowMs);
-  else if (execution.stopWhy !== null) finishStoppedExecution(turn);
-  else beginPlanStep(execution, execution.stepIndex + 1, context.nowMs);
+  else continueAfterStep(turn);
 }
 
 /** Handles a refused call, which changed nothing. */
 export const onStepRefused: ExecutionTransition = (turn, detail) => {
   const { execution } = turn;
-  const mayRetry = (hasCallTimedOut(turn) && isStillApproved(turn)) || wasReturnLost(turn);
+  const isOneRun = execution.call?.spec.name === 'command.run';
+  const mayRetry = !isOneRun && ((hasCallTimedOut(turn) && isStillApproved(turn)) || wasReturnLost(turn));
   recordCallState(turn, 'refused', false, detail);
   if (mayRetry) {
     // The engine turned slow after the facts were read, and time ran out before the first write.
@@ -296,7 +293,7 @@ export const onStepRefused: ExecutionTransition = (turn, detail) => {
   }
   const why = reasonWithDetail('STEP_REFUSED', aboutStep(execution, detail));
   if (execution.purpose === 'undo') finishAfterUndo(turn, 'undo-failed', why);
-  else failExecution(turn, { result: 'error', why });
+  else failStep(turn, why);
 };
 
 /** Whether a refused return never reached the engine, as after a crash, and has time for another call. */
@@ -314,10 +311,10 @@ export const failPartialStep: ExecutionTransition = (turn, detail) => {
   const { execution, context } = turn;
   recordCallState(turn, 'answered', false, detail);
   execution.lastEffectAtMs = context.nowMs;
-  const code = isCustomAction(currentPlanStep(execution).action) ? 'STEP_FAILED' : 'STEP_PARTIAL';
+  const code = runsCommand(currentPlanStep(execution).action) ? 'STEP_FAILED' : 'STEP_PARTIAL';
   const why = reasonWithDetail(code, aboutStep(execution, detail));
-  if (execution.purpose === 'apply') markApplied(execution);
-  failExecution(turn, { result: 'error', why });
+  if (execution.purpose === 'apply' && !isFailedCommand(execution.call)) markApplied(execution);
+  failStep(turn, why);
 };
 
 /**
@@ -386,6 +383,7 @@ export const retryActionReadBack: ExecutionTransition = (turn, detail) => {
   // The call that finishes a half-done step got no response. Fail the plan as usual: that call cannot make things
   // worse, even if it takes effect late.
   else if (execution.purpose === 'finish') failExecution(turn, { result: 'error', why });
+  else if (step.action.name === 'command.run') stopAtUnknownCommand(turn, why);
   // Do not undo: the engine cannot say what it did, so any further action would be a guess.
   else finishExecution(turn, 'error', 'undo-failed', why);
 };

@@ -44,8 +44,25 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
     const kept = templated(phrase('the rollback is kept, because its undo would deploy the bad version again'));
     execution.failure = { ...failure, why: statement('each', { all: [failure.why, kept] }) };
   }
+  const note = noteOnSettings(execution);
+  if (note !== null) execution.failure = { ...failure, why: statement('each', { all: [failure.why, note] }) };
   execution.purpose = 'undo';
   undoNextStep(turn);
+}
+
+/** The applied settings after which a command has succeeded. It may have built on them, and it can be neither undone nor repeated. */
+function settingsBeforeCommand({ plan: { steps }, applied }: Execution): number[] {
+  const lastCommand = applied.findLast((index) => steps[index]?.action.name === 'command.run') ?? -1;
+  return applied.filter((index) => index < lastCommand && steps[index]?.action.name === 'setting.change');
+}
+
+function noteOnSettings(execution: Execution): Statement | null {
+  if (settingsBeforeCommand(execution).length === 0) return null;
+  return templated(
+    mustReturn(execution)
+      ? phrase('the setting is taken back, but the command that followed it is not; check what depended on it')
+      : phrase('the setting is kept, because the command that followed it may depend on it'),
+  );
 }
 
 const mustReturn = ({ failure, experiment }: Execution): boolean =>
@@ -85,6 +102,8 @@ export function undoTemporaryChanges(turn: ExecutionTransitionContext, achieved:
 /** Starts undoing the last applied step that has an inverse. Steps without one are left in place. */
 export function undoNextStep(turn: ExecutionTransitionContext): void {
   const { execution, context } = turn;
+  const kept = mustReturn(execution) ? [] : settingsBeforeCommand(execution);
+  execution.applied = execution.applied.filter((index) => !kept.includes(index));
   const last = execution.applied.at(-1);
   if (last === undefined) {
     finishAfterUndo(turn, execution.undoneSteps > 0 ? 'undone' : 'not-needed', null);

@@ -45,10 +45,10 @@ export function stateBefore(action: ActionSpec, inventory?: Inventory | null): {
   return { wasInForce: leaves.isInForce?.(action.target.id, topologyOf(inventory), action.params) === true };
 }
 
-/** Under a reconciler the action changes the source itself, and leaves no drift. */
+/** Under a reconciler the action changes the source itself, and leaves no drift. A setting never does. */
 export function driftSourceOf(action: ActionSpec, inventory?: Inventory | null): { source?: FieldSource } {
   const source = inventory && sourceOfAction(action, inventory);
-  return source && source.reverts !== 'at-once' ? { source } : {};
+  return source && (source.reverts !== 'at-once' || action.name === 'setting.change') ? { source } : {};
 }
 
 function readyOutside(nodeIds: readonly string[], instances: readonly Instance[] = []): string[] {

@@ -1,4 +1,5 @@
 import type { PullRequest } from '../../model/changes/field-source.ts';
+import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { isSloRecovering } from '../analyze/health/slo-trend.ts';
 import {
@@ -131,6 +132,7 @@ function endAttempt(turn: ExecutionTransitionContext, ending: Ending): void {
 export function undoProposalIfRegressed(turn: ExecutionTransitionContext): void {
   const { execution, context } = turn;
   const { plan, purpose, phase, applied } = execution;
+  if (isReadingPlan(plan)) return;
   if (plan.proposal === undefined || purpose !== 'apply' || (phase !== 'checking' && phase !== 'verifying')) return;
   const now = context.health?.(plan) ?? null;
   // After an agent restart, the first health reading becomes the baseline.
@@ -139,7 +141,10 @@ export function undoProposalIfRegressed(turn: ExecutionTransitionContext): void 
   const regression = readRegression(turn, execution.healthBefore, now);
   const { judgement, watch } = judgeRegression(regression, execution.watch, context.nowMs);
   execution.watch = watch;
-  if (judgement !== null) endAttempt(turn, judgement);
+  if (judgement === null) return;
+  // A setting that has done harm is taken back even if a command followed it.
+  const isWorse = judgement.result === 'failed' && isWrittenPlan(plan);
+  endAttempt(turn, { ...judgement, ...(isWorse && { isWorse }) });
 }
 
 /** How long a step is watched before the next one begins, ms. */
@@ -147,10 +152,12 @@ const observationMs = 15_000;
 
 /**
  * Pauses between the steps of a proposed (non-playbook) plan, so that harm from one step shows before the next begins.
+ * The steps of a written repair work only together, so they do not pause.
  * @returns whether the next step must keep waiting
  */
 export function awaitObservationPeriod({ execution, context }: ExecutionTransitionContext): boolean {
   const { plan, purpose, stepIndex, applied, lastEffectAtMs, watch } = execution;
+  if (isWrittenPlan(plan)) return false;
   if (plan.proposal === undefined || purpose !== 'apply' || applied.length === 0 || applied.includes(stepIndex))
     return false;
   if (watch.harmedSinceMs === null && context.nowMs >= lastEffectAtMs + observationMs) return false;

@@ -1,10 +1,12 @@
 import { phrase } from '../../model/messages/language.ts';
 import { runsInTurn } from '../../model/plan.ts';
+import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { statement, templated } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import { passedCheck } from './check.ts';
 import { buildGuardContext, type GuardContext } from './guard-input.ts';
 import type { Limit } from './limit-table.ts';
+import { judgeAsWritten } from './limits/written-repairs.ts';
 import { limitWaivers, type Waiver } from './waivers.ts';
 
 /** Checks those of the limits that bind the plan. */
@@ -17,7 +19,9 @@ export function checkLimits(limits: readonly Limit[], context: GuardContext): Gu
     if (!limit.binds.includes(kind)) continue;
     const result = limit.check(context);
     for (const check of 'ok' in result ? [result] : result)
-      checks.push(check.ok ? check : waive(limit, judgeInTurn(limit, check, context), context));
+      checks.push(
+        check.ok ? check : judgeAsWritten(limit, waive(limit, judgeInTurn(limit, check, context), context), context),
+      );
   }
   return checks;
 }
@@ -25,7 +29,8 @@ export function checkLimits(limits: readonly Limit[], context: GuardContext): Gu
 /** If each step of a plan that runs in turn holds the limit, the plan asks. It does not run alone, because ready does not mean working. */
 function judgeInTurn(limit: Limit, failed: GuardCheck, context: GuardContext): GuardCheck {
   const { plan, actions, purpose } = context;
-  if (!limit.inTurn || purpose !== 'apply' || !plan.inTurn || !runsInTurn(plan)) return failed;
+  const isInTurn = isWrittenPlan(plan) ? plan.steps.length > 1 : plan.inTurn && runsInTurn(plan);
+  if (!limit.inTurn || purpose !== 'apply' || !isInTurn) return failed;
   const ofSteps = plan.steps
     .filter(({ action }) => actions.includes(action))
     .flatMap((step) => limit.check(buildGuardContext({ ...context, plan: { ...plan, steps: [step] } })));

@@ -5,11 +5,18 @@ import type { EntityRef } from '../../model/entity.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Footprint } from '../../model/plan.ts';
+import { isWrittenAction } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { entityRevisionOf } from '../monitor/generation.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 import { consumerWorkloadsOf } from './disruption.ts';
 import { effectsOf, isSubject } from './effects.ts';
+
+/**
+ * Stands for an instance's revision in a written repair, whose target may restart while the approver reads. A command is bound
+ * to its container by a revision of its own, which the engine checks.
+ */
+const anyRun = 'any run';
 
 /**
  * Records the cluster state that a plan depends on, so that a later change can invalidate the plan. It covers each
@@ -19,7 +26,10 @@ import { effectsOf, isSubject } from './effects.ts';
 export function planFootprintOf(actions: readonly ActionSpec[], inventory: Inventory): Footprint {
   const effects = effectsOf(actions, inventory);
   const subjects = effects.filter(isSubject).map(({ entity }) => entity);
-  const targets = new Map(subjects.map((entity) => [entityKey(entity), entityRevisionOf(entity, inventory)]));
+  const isWritten = actions.some(({ name }) => isWrittenAction(name));
+  const revisionOf = (entity: EntityRef) =>
+    isWritten && entity.kind === 'instance' ? anyRun : entityRevisionOf(entity, inventory);
+  const targets = new Map(subjects.map((entity) => [entityKey(entity), revisionOf(entity)]));
   const touched = effects.map(({ entity }) => entity);
   return {
     clusterId: inventory.clusterId,
@@ -101,7 +111,8 @@ export function describeFootprintChange(
     const key = entityKey(target);
     const before = footprint.targets[key]!;
     const now = entityRevisionOf(target, inventory);
-    if (before !== now && !actedOn.has(key)) return statement('target-changed', { target: key, before, now });
+    const isSame = before === anyRun ? now !== 'gone' : before === now;
+    if (!isSame && !actedOn.has(key)) return statement('target-changed', { target: key, before, now });
   }
   if (actedOn.size > 0) return null;
   const now = boundOf(targets, inventory);

@@ -73,6 +73,11 @@ export interface Limit {
   readonly inTurn?: true;
   /** It describes the moment rather than the plan, though it cannot say when that ends. */
   readonly momentary?: true;
+  /**
+   * What it does to a repair that the model wrote, unless the policy sets the limit itself. With any value, it spares a request
+   * to read. Without one, it binds both.
+   */
+  readonly ifWritten?: 'binds' | 'asks' | 'passes';
   readonly waivers?: readonly WaiverName[];
 }
 
@@ -87,7 +92,7 @@ export const limitTable: readonly Limit[] = [
   { name: 'lease', check: checkLease, binds: everything },
   { name: 'targets', check: checkTargetsPresentAndDistinct, binds: everything },
   { name: 'parameters', check: checkActionParameters, binds: everything },
-  { name: 'inventory', check: checkInventoryCollapse, binds: everything, waivers: ['takingBack'] },
+  { name: 'inventory', check: checkInventoryCollapse, ifWritten: 'asks', binds: everything, waivers: ['takingBack'] },
   { name: 'knownTargets', check: checkTargetsKnown, binds: everything },
   { name: 'declaration', check: checkDeclarations, binds: everything, ownPolicyOnly: true },
   { name: 'unknownResult', check: checkUnknownResults, binds: newChanges, ownPolicyOnly: true },
@@ -99,6 +104,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.storm',
     check: checkFailureStorm,
+    ifWritten: 'asks',
     binds: everything,
     momentary: true,
     override: 'storm',
@@ -110,6 +116,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.keepHealthy',
     check: checkKeepHealthy,
+    ifWritten: 'asks',
     inTurn: true,
     binds: everything,
     override: 'keepHealthy',
@@ -118,6 +125,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.capacityAtOnce',
     check: checkCapacityAtOnce,
+    ifWritten: 'asks',
     inTurn: true,
     binds: everything,
     override: 'capacityAtOnce',
@@ -126,6 +134,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.oneFailureDomainAtATime',
     check: checkFailureDomain,
+    ifWritten: 'asks',
     inTurn: true,
     binds: everything,
     override: 'oneFailureDomainAtATime',
@@ -134,6 +143,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.targetsAtOnce',
     check: checkTargetsAtOnce,
+    ifWritten: 'passes',
     inTurn: true,
     binds: everything,
     override: 'targetsAtOnce',
@@ -143,8 +153,14 @@ export const limitTable: readonly Limit[] = [
   { name: 'patching', check: checkPatching, binds: everything, ownPolicyOnly: true },
   { name: 'capacity.nodes', check: checkNodeGroups, binds: everything, ownPolicyOnly: true },
   { name: 'restartRisk', check: checkInterruptions, binds: newChanges },
-  { name: 'limits.sharedCause', check: checkSharedCause, binds: newChanges, ownPolicyOnly: true },
-  { name: 'futileRestart', check: checkFutileRestart, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
+  { name: 'limits.sharedCause', check: checkSharedCause, ifWritten: 'passes', binds: newChanges, ownPolicyOnly: true },
+  {
+    name: 'futileRestart',
+    check: checkFutileRestart,
+    ifWritten: 'passes',
+    binds: ['remediation', 'proposal'],
+    ownPolicyOnly: true,
+  },
   { name: 'revertible', check: checkReverts, binds: newChanges, waivers: ['proven'] },
   { name: 'modelRisk', check: checkModelRisk, binds: ['remediation'], ownPolicyOnly: true },
   { name: 'experiment', check: checkExperiment, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
@@ -170,13 +186,21 @@ export const limitTable: readonly Limit[] = [
   },
   { name: 'proposal', check: checkAutomatedProposal, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'giveBack', check: checkGiveBack, binds: ['give-back'], ownPolicyOnly: true, waivers: ['proven'] },
-  { name: 'personChange', check: checkManualChange, binds: newChanges, override: 'personQuiet', waivers: ['proven'] },
+  {
+    name: 'personChange',
+    check: checkManualChange,
+    ifWritten: 'asks',
+    binds: newChanges,
+    override: 'personQuiet',
+    waivers: ['proven'],
+  },
   { name: 'paused', check: checkAgentPaused, binds: planKinds, momentary: true },
   { name: 'footprint', check: checkFootprint, binds: newChanges },
-  { name: 'inFlight', check: checkNoOverlappingPlan, binds: planKinds },
+  { name: 'inFlight', check: checkNoOverlappingPlan, ifWritten: 'binds', binds: planKinds },
   {
     name: 'limits.changeBudget.perTarget',
     check: checkChangeBudgetPerTarget,
+    ifWritten: 'passes',
     binds: newChanges,
     override: 'changeBudget',
     waivers: ['pacedByCapacity', 'pacedByRollout', 'startingStopped', 'returningNode'],
@@ -184,26 +208,29 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.changeBudget.perCluster',
     check: checkChangeBudgetPerCluster,
+    ifWritten: 'passes',
     binds: newChanges,
     override: 'changeBudget',
     waivers: ['pacedByCapacity', 'pacedByRollout', 'startingStopped', 'returningNode'],
   },
   { name: 'nodeClaim', check: checkNodeClaims, binds: newChanges, ownPolicyOnly: true },
   { name: 'limits.nodeDisruption', check: checkNodeBudget, binds: newChanges, override: 'nodeDisruption' },
-  { name: 'cooldown', check: checkCooldown, binds: newChanges, override: 'backOff' },
+  { name: 'cooldown', check: checkCooldown, ifWritten: 'passes', binds: newChanges, override: 'backOff' },
   {
     name: 'limits.holdDown',
     check: checkCauseLastedLongEnough,
+    ifWritten: 'passes',
     binds: newChanges.filter((kind) => kind !== 'give-back'),
     override: 'holdDown',
     waivers: ['anyPatch', 'proven'],
   },
-  { name: 'limits.needs', check: checkDependenciesUp, binds: newChanges },
+  { name: 'limits.needs', check: checkDependenciesUp, ifWritten: 'passes', binds: newChanges },
   { name: 'limits.recovery', check: checkRecoveryPace, binds: newChanges, override: 'recovery' },
   { name: 'limits.orderlyStop', check: checkDeliberateShutdown, binds: newChanges },
   {
     name: 'limits.errorBudget',
     check: checkErrorBudget,
+    ifWritten: 'binds',
     binds: newChanges,
     override: 'errorBudget',
     waivers: ['recovery'],
@@ -211,6 +238,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.fixable',
     check: checkWorkloadFixable,
+    ifWritten: 'binds',
     binds: newChanges,
     override: 'fixable',
     waivers: ['startingStopped'],
@@ -218,6 +246,7 @@ export const limitTable: readonly Limit[] = [
   {
     name: 'limits.breaker',
     check: checkCircuitBreaker,
+    ifWritten: 'passes',
     binds: newChanges,
     override: 'breaker',
     waivers: ['patchUnlessOpen'],

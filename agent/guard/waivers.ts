@@ -102,16 +102,24 @@ function isAnsweredByRow(context: GuardContext, { name, effect, why }: GuardChec
 }
 
 /** An owner, a team or the platform that writes a check's key of `limits` keeps that check. */
-function isWrittenInPolicy(checkName: string, { policy, facts }: GuardContext): boolean {
+function isWrittenInPolicy(checkName: string, context: GuardContext): boolean {
   const key = ['personChange', 'recentChange'].includes(checkName)
     ? 'personQuiet'
     : checkName.match(/^limits\.(.+)/)?.[1];
-  if (key === undefined) return false;
-  const ids = facts.evidence?.()?.workloadIds ?? [];
+  return key !== undefined && isLimitWrittenInPolicy(key, context);
+}
+
+/** Whether the policy's own text sets a key of `limits`, in general or for a workload that the plan acts on. */
+export function isLimitWrittenInPolicy(key: string, { policy, facts, effects }: GuardContext): boolean {
+  const ids =
+    facts.evidence?.()?.workloadIds ??
+    effects
+      .flatMap(({ entity, ancestors }) => [entity, ...ancestors])
+      .flatMap(({ kind, id }) => (kind === 'workload' ? id : []));
   const isNamed = (pattern: string) =>
     ids.some((id) => matchesIdGlob(id, pattern) || idsNamed([facts.inventory], 'workload', pattern).includes(id));
   return (
-    policy.writtenLimits.has(key) ||
+    policy.ownLimits.has(key) ||
     Object.entries(policy.limits.workloads ?? {}).some(([pattern, own]) => key in own && isNamed(pattern))
   );
 }

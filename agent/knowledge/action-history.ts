@@ -1,7 +1,7 @@
 import type { Action } from '../../model/action.ts';
-import { isCustomAction } from '../../model/actions.ts';
 import type { Rehearsal } from '../../model/plan.ts';
 import type { PlanEvidence } from '../../model/plans/plan-evidence.ts';
+import { isReadingPlan, runsCommand } from '../../model/plans/written-steps.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { wasVerificationInterrupted } from './exits.ts';
 import { resultOfManualChange } from './incident-attempts.ts';
@@ -94,7 +94,8 @@ export function toActionHistoryEntry(decision: Decision, action: Action): Action
     ...(plan.nodesAdded && { nodesAdded: plan.nodesAdded }),
     ...(plan.involuntary && { involuntary: true }),
     ...(plan.verification.background && { background: true }),
-    ...(isCustomAction(action.spec) && action.ok === null && { isUnanswered: true }),
+    ...(isReadingPlan(plan) && { isReading: true }),
+    ...(runsCommand(action.spec) && action.ok === null && { isUnanswered: true }),
     ...('member' in action.spec.params && { member: action.spec.params.member }),
     ...(action.launchCause && { launchFailure: { cause: action.launchCause, detail: action.detail } }),
   };

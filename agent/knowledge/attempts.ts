@@ -3,8 +3,9 @@ import { actionDoes, isPagingAction } from '../../model/actions.ts';
 import { type EntityKey, entityKey, isSameEntity } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { wasNotEnough } from '../../model/outcome.ts';
-import { isCapacityPlan, isPageOnlyPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
+import { isCapacityPlan, isPatchPlan, type Plan } from '../../model/plan.ts';
 import { isExperiment, wasChangedSince } from '../../model/plans/experiment.ts';
+import { isAttempt, isReadingCommand } from '../../model/plans/written-steps.ts';
 import { wasVerificationInterrupted } from './exits.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 import type { ActionHistoryEntry } from './track-record.ts';
@@ -27,17 +28,18 @@ export function endingOf({ outcome }: Pick<Decision, 'outcome'>): Ending {
   return outcome.result === 'succeeded' ? 'succeeded' : 'failed';
 }
 
-/** The last record of each step that reached an engine and was not refused. */
+/** The last record of each step that reached an engine and was not refused, without pages and reading commands. */
 export function appliedStepsOf({ actions }: Pick<Decision, 'actions'>): Action[] {
   const made = [...actions.values()].filter(
-    ({ purpose, state, spec }) => purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name),
+    ({ purpose, state, spec }) =>
+      purpose === 'apply' && state !== 'refused' && !isPagingAction(spec.name) && !isReadingCommand(spec),
   );
   return [...new Map(made.map((action) => [action.stepId, action])).values()];
 }
 
-/** The retained decisions, oldest first. A page is no attempt. */
+/** The retained decisions, oldest first. A page or a request to read is no attempt. */
 export const attemptsOf = ({ decisions }: Pick<Knowledge, 'decisions'>): Decision[] =>
-  [...decisions.values()].filter(({ plan }) => !isPageOnlyPlan(plan));
+  [...decisions.values()].filter(({ plan }) => isAttempt(plan));
 
 /** The steps of a plan that changed something, or may have. */
 export const changesMadeBy = (decision: Decision): Action[] =>
@@ -75,7 +77,7 @@ interface ActionMatch extends Partial<Pick<ActionHistoryEntry, MatchedField>> {
 /** An attempt is an action that the agent applied, so neither an undo nor an operator's change is one. */
 export const agentsAttempts: ActionMatch = { by: 'agent', purpose: 'apply' };
 
-/** The matching actions of a history, oldest first. A plan's own actions never count as earlier ones. */
+/** The matching actions of a history, oldest first. A plan's own actions never count as earlier ones, nor does a reading. */
 export function actionsBefore(
   { decisionId }: Pick<Plan, 'decisionId'>,
   history: History,
@@ -85,6 +87,7 @@ export function actionsBefore(
   return history.filter(
     (one) =>
       one.decisionId !== decisionId &&
+      !one.isReading &&
       one.atMs > afterMs &&
       keys.every((key) => one[key] === fields[key]) &&
       (target === undefined || entityKey(one.target) === target),

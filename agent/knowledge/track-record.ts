@@ -42,7 +42,9 @@ export interface ActionHistoryEntry {
   readonly evidence?: Omit<PlanEvidence, 'conditions'> & { readonly isProven: boolean };
   /** As in its outcome. */
   readonly hadEffect?: true;
-  /** One of the owner's actions, whose result is not known. */
+  /** Part of a request to read, which is no attempt. */
+  readonly isReading?: true;
+  /** A command whose result is not known. */
   readonly isUnanswered?: true;
   /** The action's target was a stopped instance. */
   readonly wasStopped?: true;

@@ -1,6 +1,7 @@
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { wasNotEnough } from '../../model/outcome.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isReadingPlan } from '../../model/plans/written-steps.ts';
 import { isContainmentPlan } from '../../model/security/containment-kinds.ts';
 import { signalTraits } from '../../model/signal.ts';
 import { causeOnsetMs } from '../guard/guard.ts';
@@ -36,8 +37,8 @@ export function isIncidentPlanUnderWay(
   return agent.executions.has(decision.id);
 }
 
-export function isAwaitingPlanEffect({ outcome, actions, approval }: Decision, nowMs: number): boolean {
-  if (wasVerificationInterrupted(outcome) || wasNotEnough(outcome)) return false;
+export function isAwaitingPlanEffect({ plan, outcome, actions, approval }: Decision, nowMs: number): boolean {
+  if (isReadingPlan(plan) || wasVerificationInterrupted(outcome) || wasNotEnough(outcome)) return false;
   const changedNothing = actions.values().every(({ state }) => state === 'refused');
   // An approver is waiting for the next offer, and will judge it.
   const hasFailedAttempt = approval !== null && outcome?.result !== 'succeeded';

@@ -42,12 +42,7 @@ export function compilePolicy(text: string, fileName: string, droppedNegations?:
   const read = readPolicy(text, fileName);
   const problems = documentProblems(read, validatePolicy);
   if (!read.ok || problems.length > 0) return { ok: false, problems };
-  const policy = compile(
-    read.value,
-    text,
-    explicitLimitsOf(expandPreset(read.raw)),
-    droppedNegations ?? read.droppedNegations,
-  );
+  const policy = compile(read.value, text, read.raw, droppedNegations ?? read.droppedNegations);
   return { ok: true, policy, where: read.where };
 }
 
@@ -82,7 +77,8 @@ export function policyHashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<string>, droppedNegations: Paths): Policy {
+function compile(file: PolicyFile, text: string, raw: unknown, droppedNegations: Paths): Policy {
+  const writtenLimits = explicitLimitsOf(expandPreset(raw));
   const approval = compileApproval(file);
   const catalogue = file.actionCatalogue ?? defaultActionCatalogueVersion;
   const rules = file.rules
@@ -107,6 +103,7 @@ function compile(file: PolicyFile, text: string, writtenLimits: ReadonlySet<stri
     giveBack: file.giveBack,
     limits: file.limits,
     writtenLimits,
+    ownLimits: explicitLimitsOf(raw),
     bindingRecovery: limitsApplyingToRecovery(file, writtenLimits),
     approval,
     ownRequest: file.approval.ownRequest,

@@ -71,6 +71,8 @@ export interface Policy {
   readonly limits: PolicyLimits;
   /** The keys that the file sets explicitly under `limits`, such as `changeBudget.perTarget`. */
   readonly writtenLimits: ReadonlySet<string>;
+  /** Those of them that do not come from its preset. */
+  readonly ownLimits: ReadonlySet<string>;
   /** Limits that also apply to a plan that only starts stopped instances. */
   readonly bindingRecovery: ReadonlySet<string>;
   readonly approval: ApprovalNeed;

@@ -28,8 +28,6 @@ const otherActions: BuiltInActionName[] = [
   'workload.set-autoscaler',
   'change.revert',
   'resource.patch',
-  'command.run',
-  'setting.change',
   'node.cordon',
   'node.uncordon',
   'node.drain',
@@ -68,6 +66,9 @@ const otherActions: BuiltInActionName[] = [
   'traffic.limit-client',
 ];
 
+/** They run nothing without `llm.writesRepairs`, so the presets that came before them could gain them. */
+const writtenActions: BuiltInActionName[] = ['command.run', 'setting.change'];
+
 const isRoutine = [
   '!target.holdsData',
   '(action.name != "workload.scale" || plan.to >= 1 && plan.to <= 20)',
@@ -77,10 +78,10 @@ const isRoutine = [
 const asks = { effect: 'ask', why: phrase('An operator approves this change.') };
 
 /** Every preset has the same ids, because a track record belongs to a rule: what is earned while asking counts later. */
-const rulesWith = (routine: { effect: string; why: string }) => [
+const rulesWith = (routine: { effect: string; why: string }, others = [...otherActions, ...writtenActions]) => [
   { id: 'routine', ...routine, actions: routineActions, when: isRoutine },
   { id: 'beyond-routine', ...asks, actions: routineActions, when: `!(${isRoutine})` },
-  { id: 'ask-first', ...asks, actions: otherActions },
+  { id: 'ask-first', ...asks, actions: others },
   { id: 'page', effect: 'auto', why: phrase('A page changes nothing in the cluster.'), actions: ['person.page'] },
 ];
 
@@ -115,7 +116,7 @@ const onProof = (id: string, kind: GrantKind, actions: BuiltInActionName[], why:
 
 const unproven = 'plan.evidence == "none"';
 
-const autonomousRules = [
+const autonomousRulesWith = (others?: BuiltInActionName[]) => [
   onProof(
     'start-crashed',
     'crash',
@@ -140,7 +141,7 @@ const autonomousRules = [
     ['workload.scale', 'workload.set-resources'],
     phrase('What is full gets at most double, and gives it back later.'),
   ),
-  ...rulesWith(asks).map((rule) =>
+  ...rulesWith(asks, others).map((rule) =>
     rule.effect === 'ask' ? { ...rule, when: [unproven, ...('when' in rule ? [rule.when] : [])].join(' && ') } : rule,
   ),
 ];
@@ -169,6 +170,6 @@ export const presets = {
   'observe@2': { ...ask, mode: 'observe' },
   'ask@2': ask,
   'guarded@2': { ...ask, mode: 'guarded', giveBack: true, rules: rulesWith(onceEarned) },
-  'autonomous@1': { ...ask, mode: 'autonomous', rules: autonomousRules },
-  'autonomous@2': { ...ask, mode: 'autonomous', rules: [boundedTrial, ...autonomousRules] },
+  'autonomous@1': { ...ask, mode: 'autonomous', rules: autonomousRulesWith(otherActions) },
+  'autonomous@2': { ...ask, mode: 'autonomous', rules: [boundedTrial, ...autonomousRulesWith()] },
 } satisfies Record<PresetName, object>;

@@ -30,9 +30,7 @@ export const workloadLimitKeys = {
   allowDowntime: z
     .array(z.string().min(1))
     .optional()
-    .describe(
-      'workloads, by id or pattern, whose only instance an approver may restart or roll back; one that holds data only to undo a change of its settings',
-    ),
+    .describe('workloads, by id or pattern, whose only instance an approver may restart or roll back'),
 };
 
 /** The workload whose limits bind an entity. */

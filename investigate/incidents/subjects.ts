@@ -31,7 +31,7 @@ export function withRecordedChanges(
   reader: ReadAccess,
   { search = '', suspects = [] }: { search?: string | undefined; suspects?: readonly EntityRef[] } = {},
 ): InvestigationToolCall {
-  const { recordedChanges = [], workloads = [] } = inventory ?? {};
+  const { recordedChanges = [] } = inventory ?? {};
   const [words, suspected] = [searchWords(search), new Set(suspects.map(entityKey))];
   const isUnrelated = ({ object, workloadIds, entity }: RecordedChange) =>
     words.length === 0 && object.namespace === null && workloadIds.length === 0 && !suspected.has(entityKey(entity));
@@ -40,7 +40,7 @@ export function withRecordedChanges(
   const listed = inForce
     .filter((change) => !isUnrelated(change))
     .toSorted((a, b) => b.atMs - a.atMs)
-    .map((change) => ({ change, fact: changeFact(change, workloads, reader) }))
+    .map((change) => ({ change, fact: changeFact(change, reader) }))
     .filter(({ fact }) => words.length === 0 || words.some((word) => fact.text.toLowerCase().includes(word)))
     .slice(0, changesMax);
   const isCovered = ({ id, text }: ToolFact) =>
@@ -67,8 +67,8 @@ export function withRecordedChanges(
 
 const diffOf = ({ path, before, after }: RecordedChange['fields'][number]) => `${path}: ${before} -> ${after}`;
 
-function changeFact(change: RecordedChange, workloads: Inventory['workloads'], reader: ReadAccess): ToolFact {
-  const whyNot = whyNotUndoable(change, workloads);
+function changeFact(change: RecordedChange, reader: ReadAccess): ToolFact {
+  const whyNot = whyNotUndoable(change);
   const parts = inLanguage('en', () => [
     `change ${change.id} of set ${change.setId}: ${renderStatement(changeHeading(change))}`,
     ...(whyNot ? [`no undo: ${renderStatement(whyNot)}`] : []),

@@ -56,8 +56,10 @@ export const writtenActions = {
     sample: () => ({ setting: exampleSetting, restore: 'after' as const }),
     detail: ({ restore }) => (restore === 'before' ? t` back to the old values` : ''),
     // The impact of a malformed action is computed before the parameter check denies it.
-    takes: (id, cluster, { setting }) =>
-      setting?.applies === 'nothing' ? { workloadIds: [id] } : rolloutImpact(id, cluster),
+    takes: (id, cluster, { setting }) => ({
+      ...(setting?.applies !== 'nothing' && rolloutImpact(id, cluster)),
+      workloadIds: [...new Set([id, ...(Array.isArray(setting?.workloadIds) ? setting.workloadIds : [])])],
+    }),
     inverseParams: (_id, _cluster, { setting, restore }) => ({
       setting,
       restore: restore === 'after' ? 'before' : 'after',

@@ -23,11 +23,13 @@ export const undoRefusals = {
 } as const;
 
 /** Null if the change can be undone now, as far as the policy permits. */
-export function whyNotUndoable(change: RecordedChange, workloads: readonly Workload[]): Statement | null {
-  const { ended, whyNot, traits, entity } = change;
-  if (ended !== undefined)
-    return templated(ended.how === 'taken-back' ? undoRefusals.takenBack : undoRefusals.overwritten);
-  if (whyNot !== undefined) return whyNot;
+export function whyNotUndoable({ ended, whyNot }: RecordedChange): Statement | null {
+  if (ended === undefined) return whyNot ?? null;
+  return templated(ended.how === 'taken-back' ? undoRefusals.takenBack : undoRefusals.overwritten);
+}
+
+/** The danger of undoing the upgrade of a workload that holds data, which only an approver may accept; null for any other change. */
+export function dataRiskOfUndo({ traits, entity }: RecordedChange, workloads: readonly Workload[]): Statement | null {
   const isUpgradeOfStore = traits.includes('version') && entity.kind === 'workload' && ownsData(entity.id, workloads);
   return isUpgradeOfStore ? templated(undoRefusals.dataStore, entity.id) : null;
 }
@@ -38,13 +40,9 @@ export interface UndoLimits {
 }
 
 /** The same, under a policy with these limits. */
-export function whyNotPermitted(
-  change: RecordedChange,
-  workloads: readonly Workload[],
-  limits: UndoLimits,
-): Statement | null {
+export function whyNotPermitted(change: RecordedChange, limits: UndoLimits): Statement | null {
   const isForbidden = change.protection && !limits.undoProtections;
-  return whyNotUndoable(change, workloads) ?? (isForbidden ? templated(undoRefusals.protection) : null);
+  return whyNotUndoable(change) ?? (isForbidden ? templated(undoRefusals.protection) : null);
 }
 
 /** A folder that several workloads write to is a place of exchange, and not in one program's own format. */

@@ -9,8 +9,9 @@ const labels = {
   failed: phrase('It did not help'),
   inconclusive: phrase('The effect is unknown'),
   error: phrase('It went wrong'),
+  dropped: phrase('It dropped waiting jobs'),
 } as const;
 
 /** Only counted work makes a success a repair. */
-export const outcomeLabelOf = (outcome: Pick<Outcome, 'result' | 'verifiedBy'> | null): string =>
-  outcome === null ? phrase('Under way') : labels[outcome.verifiedBy ?? outcome.result];
+export const outcomeLabelOf = (outcome: Pick<Outcome, 'result' | 'verifiedBy' | 'dropped'> | null): string =>
+  outcome === null ? phrase('Under way') : labels[outcome.dropped ? 'dropped' : (outcome.verifiedBy ?? outcome.result)];

@@ -1,15 +1,28 @@
-import type { ActionName } from '../actions.ts';
-import type { Plan } from '../plan.ts';
+import { type ActionSpec, isCustomAction } from '../actions.ts';
+import { isPageOnlyPlan, type Plan } from '../plan.ts';
 
 /** Only an integration's preview can build these actions, so no playbook or proposer may name them. */
-export const isWrittenAction = (name: ActionName | string | null): boolean =>
-  name === 'command.run' || name === 'setting.change';
+export const isWrittenAction = (name: string | null): boolean => name === 'command.run' || name === 'setting.change';
 
 /** Whether the model wrote a plan, be it a repair or a request to read. */
 export const isWrittenPlan = ({ steps }: Pick<Plan, 'steps'>): boolean =>
   steps.some(({ action }) => isWrittenAction(action.name));
 
+/** The parameters may be malformed, since the guard asks this before it denies them. */
+export const isReadingCommand = ({ name, params }: ActionSpec): boolean =>
+  name === 'command.run' && params?.command?.isReading === true;
+
 /** Whether a plan only runs commands that the model wants the output of. It is no attempt at a repair. */
 export const isReadingPlan = ({ steps, proposal }: Pick<Plan, 'steps' | 'proposal'>): boolean =>
-  proposal?.written?.kind === 'reading' &&
-  steps.every(({ action }) => action.name === 'command.run' && action.params.command?.isReading);
+  proposal?.written?.kind === 'reading' && steps.every(({ action }) => isReadingCommand(action));
+
+/** Whether a plan tries to change something. A page and a request to read do not. */
+export const isAttempt = (plan: Pick<Plan, 'steps' | 'proposal'>): boolean =>
+  !isPageOnlyPlan(plan) && !isReadingPlan(plan);
+
+/** Whether an action is a command of the owner's or the model's. Nothing can tell afterwards whether an unanswered one ran. */
+export const runsCommand = (action: ActionSpec): boolean => isCustomAction(action) || action.name === 'command.run';
+
+/** Whether an action restarts nothing, although its kind may. */
+export const onlyEditsFile = ({ name, params }: ActionSpec): boolean =>
+  name === 'setting.change' && params.setting.applies === 'nothing';

@@ -1,4 +1,3 @@
-import { commandParamsWith, settingParamsWith } from '../agent/guard/written-action.ts';
 import type { ClusterFacts } from '../../agent/guard/facts.ts';
 import type { ActionName } from '../../model/actions.ts';
 import type { NodeGroupControl } from '../../model/capacity/node-group.ts';
@@ -6,6 +5,7 @@ import type { Inventory } from '../../model/inventory.ts';
 import type { RolloutHost } from '../../model/patching/rollout.ts';
 import { testInstance } from '../agent/guard/fixture.ts';
 import { patchParamsWith } from '../agent/guard/patch-action.ts';
+import { commandParamsWith, settingParamsWith } from '../agent/guard/written-action.ts';
 import type { RandomChoices } from './choices.ts';
 
 /* For every catalogue action, a cluster and parameters with which the action is usually safe. */

@@ -266,7 +266,9 @@ function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]
   const onlyPages = actions.every(({ name }) => name === 'person.page');
   let mustAsk =
     plan.origin === 'model' ||
-    actions.some(({ name }) => ['job.kill', 'account.lock', 'resource.patch', 'command.run', 'setting.change'].includes(name));
+    actions.some(({ name }) =>
+      ['job.kill', 'account.lock', 'resource.patch', 'command.run', 'setting.change'].includes(name),
+    );
   for (const action of actions) {
     const role = roleOf(action, truth.facts.inventory);
     const rules = law.rules.filter((rule) => rule.actions.includes('*') || rule.actions.includes(action.name));

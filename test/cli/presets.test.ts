@@ -14,11 +14,11 @@ const extending = (preset: string, more = '') =>
 test('a preset does not change unnoticed', () => {
   const withoutWords = (key: string, value: unknown) => (key === 'why' ? undefined : value);
   expect(presetNames.map((name) => `${name} ${policyHashOf(JSON.stringify(presets[name], withoutWords))}`)).toEqual([
-    'observe@2 f36cc85b47f32b26',
-    'ask@2 b9e37ea6b26cbc37',
-    'guarded@2 edd645febb603337',
+    'observe@2 9ee89c3d3bc9706d',
+    'ask@2 aee875d046075010',
+    'guarded@2 9210d1d20880e65c',
     'autonomous@1 70f9307ea6fe4341',
-    'autonomous@2 425dc0c01a228e23',
+    'autonomous@2 5844f9912edfe489',
   ]);
 });
 

@@ -39,16 +39,26 @@ export function limitsReferencePage(): string {
     ),
     'The guard checks the limits in this order, then the rules and the mode. Their settings are in the [policy reference](policy.md).',
     markdownTable(
-      ['Check', 'Kinds', 'Also an undo', 'Also under team and platform policies', 'Override', 'Waived for'],
-      limitTable.map(({ name, binds, ownPolicyOnly, override, waivers = [] }) => [
+      [
+        'Check',
+        'Kinds',
+        'Also an undo',
+        'Also under team and platform policies',
+        'Override',
+        'Waived for',
+        'Written repair',
+      ],
+      limitTable.map(({ name, binds, ownPolicyOnly, override, waivers = [], ifWritten }) => [
         code(name),
         describeKinds(binds),
         binds.includes('undo') ? 'yes' : 'no',
         ownPolicyOnly ? 'no' : 'yes',
         override === undefined ? '' : code(override),
         waivers.map(describeWaiver).join('; '),
+        ifWritten ?? '',
       ]),
     ),
+    'The last column says what a limit does to a repair that the model wrote, unless your own policy sets that limit. A limit with an entry there never binds a request to read. One without an entry binds both.',
     'A team policy does not bind an undo or a `patch-rollback`. `limits.recovery` says which limits also bind a plan that only restores lost capacity.',
   );
 }

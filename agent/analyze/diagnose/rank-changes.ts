@@ -1,6 +1,6 @@
 import { isSameDeploy, partsOfDeploy } from '../../../model/changes/deploys.ts';
 import { describedPartOf, type RecordedChange, type SuspectChange } from '../../../model/changes/recorded-change.ts';
-import { whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { dataRiskOfUndo, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
@@ -90,7 +90,7 @@ interface Scored {
 
 /** The recorded changes that may have caused an incident: those to undo together, then a few less likely ones. */
 export function rankChanges(scope: Scope): SuspectChange[] {
-  const { recordedChanges = [], workloads } = scope.topology.inventory;
+  const { recordedChanges = [] } = scope.topology.inventory;
   const isFix = (change: RecordedChange) => scope.knowledge && incidentOfEarlierState(scope.knowledge, change);
   const candidates = recordedChanges.filter((change) => mayCauseFaults(change, scope) && !isFix(change));
   if (candidates.length === 0) return [];
@@ -119,7 +119,7 @@ export function rankChanges(scope: Scope): SuspectChange[] {
     isLikely: index < likely.length,
     why: Object.keys(features).length > 0 ? reasonsOf(features) : templated(phrase('it is part of the same deploy')),
     ...(change.ended && { ended: change.ended }),
-    whyNot: whyNotUndoable(change, workloads),
+    whyNot: whyNotUndoable(change),
   }));
 }
 
@@ -137,7 +137,7 @@ function blamedWith(
   );
   const parts = [...new Set([best, ...rest])];
   const stays = ({ change }: Scored) =>
-    !change.ended && whyNotUndoable(change, fault.topology.inventory.workloads) !== null;
+    !change.ended && (whyNotUndoable(change) ?? dataRiskOfUndo(change, fault.topology.inventory.workloads)) !== null;
   const restoredIds = parts.flatMap((part) => (stays(part) ? [] : part.change.workloadIds));
   // A workload that would get nothing back may keep the fault, unless the instances of another show where that is.
   const decisive = parts.find((part) => stays(part) && part.change.workloadIds.some((id) => !restoredIds.includes(id)));

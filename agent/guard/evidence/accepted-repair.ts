@@ -3,6 +3,7 @@ import { type CustomActionSpec, isCustomAction } from '../../../model/actions.ts
 import { phrase } from '../../../model/messages/language.ts';
 import { printedIdsOf } from '../../monitor/printed-ids.ts';
 import type { Effect } from '../effects.ts';
+import { isAcceptedAction } from '../limits/model-moves.ts';
 import {
   allMet,
   type ConditionResult,
@@ -17,8 +18,7 @@ import { hasWayBack } from './way-back.ts';
 
 /* The conditions of a repair from `commands.yaml`. The owner's acceptance stands for "it costs little if it is wrong". */
 
-export const isAcceptedRepair = ({ action }: Effect): boolean =>
-  isCustomAction(action) && action.definition.repair !== undefined;
+export const isAcceptedRepair = ({ action }: Effect): boolean => isAcceptedAction(action);
 
 const ofEachRepair =
   (test: (action: CustomActionSpec, given: EvidenceCase) => ConditionResult): ConditionTest =>

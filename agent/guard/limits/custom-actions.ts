@@ -3,8 +3,10 @@ import { isInDeclaredScope } from '../../../model/actions/custom-action-scope.ts
 import type { CustomActionSpec } from '../../../model/actions.ts';
 import { isCustomAction } from '../../../model/actions.ts';
 import { canonicalJson } from '../../../model/collections/canonical-json.ts';
+import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
+import { isReadingPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { actionsBefore } from '../../knowledge/attempts.ts';
@@ -48,13 +50,26 @@ function violationOf({ name, definition, target, params }: CustomActionSpec, con
  * incident; for another incident it needs an approval.
  */
 export function checkUnknownResults({ actions, facts, plan }: GuardContext): GuardCheck[] {
-  return actions.filter(isCustomAction).flatMap(({ name }) => {
+  const ofOwners = actions.filter(isCustomAction).flatMap(({ name }) => {
     const last = actionsBefore(plan, facts.history, { name }).at(-1);
     if (!last?.isUnanswered) return [];
     const effect = last.incidentId === plan.incidentId && chooserOf(plan) !== 'person' ? 'deny' : 'ask';
     const why = templated(phrase('{0} may already have run in {1}; check that first'), name, last.decisionId ?? '');
     return failedCheck('unknownResult', effect, 'GUARD_UNKNOWN_RESULT', why);
   });
+  // The next command may be another text, or the check that is needed, so its approver is only told.
+  const ofModels = actions.flatMap(({ name, target }) => {
+    if (name !== 'command.run' || isReadingPlan(plan)) return [];
+    const last = actionsBefore(plan, facts.history, { name, target: entityKey(target) }).at(-1);
+    if (!last?.isUnanswered) return [];
+    const why = templated(
+      phrase('it is not known whether the command of {0} ran in {1}'),
+      last.decisionId ?? '',
+      target.id,
+    );
+    return failedCheck('unknownResult', 'ask', 'GUARD_UNKNOWN_RESULT', why);
+  });
+  return [...ofOwners, ...ofModels];
 }
 
 /** A model or an MCP client may propose an owner's action only if the policy opts in. */

@@ -1,13 +1,14 @@
-import { actionEntryOf, isCustomAction, settingsOf } from '../../../model/actions.ts';
+import { actionEntryOf, settingsOf } from '../../../model/actions.ts';
 import { describeGraphRehearsal, passesGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { failedCheck, passedCheck } from '../check.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { isWorseThanDoingNothing, unfitTwinObjects } from '../rehearsed.ts';
 import { isReversible } from '../reversible.ts';
-import { checkModelMoves } from './model-moves.ts';
+import { checkModelMoves, isAcceptedAction } from './model-moves.ts';
 
 /*
  * Denies a plan proposed by an LLM or an MCP client if it is too risky or rehearses badly (docs/adr/0056). Returns no
@@ -22,8 +23,7 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
   if (!isModels && chooser !== 'mcp') return [];
   const riskOf = ({ action }: (typeof steps)[number]) => actionEntryOf(action).risk;
   // The owner has read what an accepted repair may destroy, and has put it on the menu all the same.
-  const isAccepted = ({ action }: (typeof steps)[number]) => isCustomAction(action) && action.definition.repair;
-  const severe = steps.find((step) => riskOf(step) === 'severe' && !isAccepted(step));
+  const severe = steps.find((step) => riskOf(step) === 'severe' && !isAcceptedAction(step.action));
   if (severe !== undefined)
     return [
       failedCheck(
@@ -33,7 +33,7 @@ export function checkAutomatedProposal(context: GuardContext): GuardCheck[] {
         statement('machine-severe', { action: severe.action.name }),
       ),
     ];
-  const namesMoves = isModels && context.policy.modelMoves;
+  const namesMoves = isModels && (context.policy.modelMoves || isWrittenPlan(context.plan));
   const harms = namesMoves ? checkModelMoves(context) : [];
   if (harms.length > 0) return harms;
   if (isWorseThanDoingNothing(rehearsal))

@@ -4,6 +4,7 @@ import { type EntityKey, entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
 import { capacityPlanKinds, patchPlanKinds } from '../../../model/plans/plan-kind.ts';
+import { isReadingPlan } from '../../../model/plans/written-steps.ts';
 import {
   containmentKindAppliedBy,
   containmentKindLiftedBy,
@@ -112,7 +113,7 @@ function countsAgainst({ planKind }: ActionHistoryEntry, plan: Plan): boolean {
 /** Steps of plans in flight that have not been executed yet. */
 function inFlightSteps({ facts }: GuardContext): { readonly action: ActionSpec; readonly plan: Plan }[] {
   const steps = facts.inFlight
-    .filter((plan) => !isPatchPlan(plan) && plan.kind !== 'give-back')
+    .filter((plan) => !isPatchPlan(plan) && plan.kind !== 'give-back' && !isReadingPlan(plan))
     .flatMap((plan) => plan.steps.map(({ action }) => ({ action, plan })));
   return steps
     .filter(isChange)

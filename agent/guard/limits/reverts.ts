@@ -3,7 +3,7 @@ import { changeHeading, protectionWarning, undoCommandOf } from '../../../model/
 import { partLeftOut, partsOfDeploy, wholeRollbackHint } from '../../../model/changes/deploys.ts';
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { findRecordedChange, findRevertibleChange } from '../../../model/changes/revertible-change.ts';
-import { undoRefusals, whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
+import { dataRiskOfUndo, undoRefusals, whyNotPermitted, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
@@ -48,7 +48,13 @@ function checkRevert(action: ActionSpec, context: GuardContext): GuardCheck[] {
   const recorded = findRecordedChange(facts.inventory, action.target.id, changeId);
   const whyNot = recorded && whyOutOfBounds(recorded, scope === undefined, context);
   if (whyNot) return [notRevertible(whyNot)];
-  const warnings = protectionChecks(action.target.id, recorded?.protection ? [recorded.protection] : []);
+  const dataRisk = recorded && dataRiskOfUndo(recorded, facts.inventory.workloads);
+  const warnings = [
+    ...protectionChecks(action.target.id, recorded?.protection ? [recorded.protection] : []),
+    ...(dataRisk && scope
+      ? [failedCheck(`stateAfter.upgrade.${action.target.id}`, 'ask', 'GUARD_OLDER_VERSION', dataRisk)]
+      : []),
+  ];
   if (recorded && scope) {
     // The changes of a set have one author, so the approver reads this once.
     const heading = changeHeading(plan.undoes?.[0] ?? recorded);
@@ -59,19 +65,12 @@ function checkRevert(action: ActionSpec, context: GuardContext): GuardCheck[] {
   return [ask('recentChange', statement('change-is-recent', { changeId, agoMs, quietMs })), ...warnings];
 }
 
-/**
- * @param isBlamed whether the engine itself blames the change. A data store's version is then left to `stateAfter`, as
- * for a rollback.
- */
-function whyOutOfBounds(
-  change: RecordedChange,
-  isBlamed: boolean,
-  { policy, facts, plan }: GuardContext,
-): Statement | null {
+/** @param isBlamed whether the engine itself blames the change */
+function whyOutOfBounds(change: RecordedChange, isBlamed: boolean, { policy, plan }: GuardContext): Statement | null {
   if (change.protection && !policy.limits.undoProtections) return templated(undoRefusals.protection);
   // A step that was interrupted, or that replaces instances in turn, goes on although the values are back.
   const isUnderWay = (change.triedAtMs ?? Number.NEGATIVE_INFINITY) >= plan.atMs && change.ended?.how === 'taken-back';
-  return isBlamed || isUnderWay ? (change.whyNot ?? null) : whyNotUndoable(change, facts.inventory.workloads);
+  return isBlamed || isUnderWay ? (change.whyNot ?? null) : whyNotUndoable(change);
 }
 
 const protectionChecks = (id: string, all: readonly Statement[]): GuardCheck[] =>
@@ -98,7 +97,7 @@ function checkRollback(id: string, version: string, { facts }: GuardContext): Gu
 
 /** Tells the approver which parts of a deploy its undo does not write. A plan has one step for each object. */
 function leftOutNotes({ plan: { undoes = [] }, facts, policy }: GuardContext): GuardCheck[] {
-  const { recordedChanges = [], workloads } = facts.inventory;
+  const { recordedChanges = [] } = facts.inventory;
   const undone = undoes.find(({ deploy }) => deploy) ?? undoes[0];
   if (undone === undefined) return [];
   const ofSameObjects = recordedChanges.filter(
@@ -111,7 +110,7 @@ function leftOutNotes({ plan: { undoes = [] }, facts, policy }: GuardContext): G
     ({ ended }) => ended?.how !== 'taken-back',
   );
   const notes = parts.flatMap((part) => {
-    const whyNot = whyNotPermitted(part, workloads, policy.limits);
+    const whyNot = whyNotPermitted(part, policy.limits);
     if (whyNot) return part.deploy ? partLeftOut(part, whyNot) : [];
     if (undoes.some(({ id }) => id === part.id)) return [];
     const paths = part.fields.map(({ path }) => path).join(', ');

@@ -1,15 +1,26 @@
 import { actionDoes, isCustomAction, leavesInService } from '../../../model/actions.ts';
 import { isDataDurable, isDataStore, workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { stuckCauses } from '../../../model/incident.ts';
+import type { Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import type { Plan } from '../../../model/plan.ts';
+import { isChosenByRules, isGuess } from '../../../model/plans/chooser.ts';
 import { withDowntimeHint } from '../../../model/plans/downtime-hint.ts';
+import { isWrittenAction, isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { matchesIdGlob } from '../../../model/strings/glob.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
+import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passedCheck } from '../check.ts';
-import type { Effect } from '../effects.ts';
+import { affectedIds, type Effect } from '../effects.ts';
 import type { GuardContext } from '../guard-input.ts';
-import { lossesIfStalledServe, lossesOf, type WorkloadLoss } from '../workload-loss.ts';
+import {
+  disruptedRatioMax,
+  leastHealthy,
+  lossesIfStalledServe,
+  lossesOf,
+  type WorkloadLoss,
+} from '../workload-loss.ts';
 import { undoesChangeSet } from './reverts.ts';
 
 const texts = {
@@ -48,37 +59,70 @@ export function patchKeepsReplicas({ workload, rollout }: WorkloadLoss, { target
 }
 
 /**
- * Whether the plan only restarts or rolls back the one replica of a workload without data. An undo may restart a data
- * store too, just as the change did. Any other rollout counts as a restart, and the agent may ask
- * to restart an application with a volume, or a durable store that hangs.
+ * Whether the plan only restarts or rolls back the one replica of a workload. Any other rollout counts as a restart. The rules
+ * do not ask for that on a data store if they only guess.
  */
-function renewsOnlyReplica({ workload, lost }: WorkloadLoss, { plan, targets, granted }: GuardContext): boolean {
+function renewsOnlyReplica({ workload, lost }: OnlyReplicaLoss, context: GuardContext): boolean {
+  const { plan, targets, granted } = context;
   const rollsOut = ({ action }: Effect) =>
     ['workload', 'resource'].includes(action.target.kind) &&
     !isCustomAction(action) &&
     actionDoes(action, 'instance', 'interrupts');
   const renews = (effect: Effect) =>
-    effect.sets.version !== undefined || leavesInService(effect.action) || rollsOut(effect);
+    effect.sets.version !== undefined ||
+    leavesInService(effect.action) ||
+    rollsOut(effect) ||
+    isWrittenAction(effect.action.name);
   const isRepair = plan.kind === 'remediation' || plan.kind === 'proposal' || granted !== undefined;
-  const isStuck =
-    stuckCauses.includes(plan.cause.kind) && plan.cause.entity.id === workload.id && plan.trust !== 'pushed';
-  const risksData =
+  const isUnfounded =
     plan.kind === 'remediation'
-      ? isDataStore(workload) && !(isStuck && isDataDurable(workload))
-      : workloadHoldsData(workload);
-  const isRenewal = undoesChangeSet({ plan }) || (!risksData && targets.every(renews));
+      ? isChosenByRules(plan) && (isGuess(plan) || plan.trust === 'pushed')
+      : plan.kind !== 'proposal';
+  const isRenewal = undoesChangeSet({ plan }) || (!(isUnfounded && risksData(workload, plan)) && targets.every(renews));
   return isRepair && lost > 0 && workload.desired === 1 && isRenewal;
 }
 
+type OnlyReplicaLoss = Pick<WorkloadLoss, 'workload' | 'lost'>;
+
+/** The rules may restart an application with a volume, or a durable store that hangs, like any other workload. */
+function risksData(workload: Workload, { kind, cause, trust }: Plan): boolean {
+  if (kind !== 'remediation') return workloadHoldsData(workload);
+  const isStuck = stuckCauses.includes(cause.kind) && cause.entity.id === workload.id && trust !== 'pushed';
+  return isDataStore(workload) && !(isStuck && isDataDurable(workload));
+}
+
+/** The data stores whose only replica an approver may let the plan take, unless the policy's own limits permit that anyway. */
+export function storesWithDowntime(context: GuardContext): string[] {
+  const { plan, policy, facts } = context;
+  const isOverLimit = (workload: Workload) =>
+    leastHealthy(workload, policy, facts.inventory) > 0 || disruptedRatioMax(workload, policy, facts.inventory) < 1;
+  return downtimesOf(context)
+    .filter((workload) => isDataStore(workload) && risksData(workload, plan) && isOverLimit(workload))
+    .map(({ id }) => id);
+}
+
+/** A written repair may bring a replica back before it restarts it, so there every replica counts, healthy or not. */
+function downtimesOf(context: GuardContext): Workload[] {
+  const { plan, policy, effects, facts } = context;
+  if (!policy.limits.allowDowntime) return [];
+  const { instances, workloads } = indexInventory(facts.inventory);
+  const losses: readonly OnlyReplicaLoss[] = isWrittenPlan(plan)
+    ? affectedIds(effects, 'instance', 'interrupts')
+        .flatMap((id) => workloads.get(instances.get(id)?.workloadId ?? '') ?? [])
+        .map((workload) => ({ workload, lost: 1 }))
+    : lossesOf(context);
+  return losses.filter((loss) => isDowntimeAllowed(loss, context)).map(({ workload }) => workload);
+}
+
 /** A share of one replica is all or nothing, so the limits alone would leave its bad release in place for good. */
-export function isDowntimeAllowed(loss: WorkloadLoss, context: GuardContext): boolean {
+export function isDowntimeAllowed(loss: OnlyReplicaLoss, context: GuardContext): boolean {
   const { allowDowntime = [] } = context.policy.limits;
   const isNamed = allowDowntime.some((pattern) => matchesIdGlob(loss.workload.id, pattern));
   return renewsOnlyReplica(loss, context) && (isNamed || (allowDowntime.length > 0 && repeatsRestart(loss, context)));
 }
 
 /** Whether the plan undoes a change with which the workload has been restarted already. */
-function repeatsRestart({ workload }: WorkloadLoss, { plan, facts }: GuardContext): boolean {
+function repeatsRestart({ workload }: OnlyReplicaLoss, { plan, facts }: GuardContext): boolean {
   const undone = facts.inventory.recordedChanges?.filter(({ id }) => plan.undoes?.some((change) => change.id === id));
   return undone?.some(({ loads }) => loads.some(({ workloadId }) => workloadId === workload.id)) === true;
 }
@@ -114,9 +158,7 @@ export function rolloutBudgetVeto(context: GuardContext): Statement | null {
 /** What a rollout does besides replacing instances, for the approver. */
 export function checkRolloutConsequences(context: GuardContext): GuardCheck[] {
   const ask = (name: string, why: Statement) => failedCheck(name, 'ask', 'GUARD_CAPACITY', why);
-  const downtimes = (context.policy.limits.allowDowntime ? lossesOf(context) : [])
-    .filter((loss) => isDowntimeAllowed(loss, context))
-    .map(({ workload }) => ask('stateAfter.downtime', templated(texts.downtime, workload.id)));
+  const downtimes = downtimesOf(context).map(({ id }) => ask('stateAfter.downtime', templated(texts.downtime, id)));
   const ofRollouts = rolloutsOf(context).flatMap((loss) => {
     const { id } = loss.workload;
     const { pace, atOnce } = loss.rollout;

@@ -15,6 +15,7 @@ import { checkEvictions, checkLostNodes, checkReplacementsStart } from '../state
 import { checkReferences } from '../state-after/references.ts';
 import { checkEarlyRollbacks } from '../state-after/rollout-outage.ts';
 import { checkSources } from '../state-after/sources.ts';
+import { checkStoreRestarts } from '../state-after/store-restarts.ts';
 import { checkRolloutConsequences } from './rollouts.ts';
 
 /**
@@ -31,6 +32,7 @@ export function checkStateAfter(context: GuardContext): GuardCheck[] {
     checkLostNodes,
     checkReferences,
     checkOlderVersions,
+    checkStoreRestarts,
     checkEphemeralData,
     checkLayerFiles,
     checkSources,

@@ -1,6 +1,7 @@
 import { actionEntryOf } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isPatchPlan, type PlanStep } from '../../../model/plan.ts';
+import { isWrittenAction } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
@@ -11,13 +12,13 @@ import type { GuardContext } from '../guard-input.ts';
 import { actionValidationError } from '../parameters.ts';
 import { serverlessActionViolation } from './serverless.ts';
 
-/** Requires at least one target, and no action twice on the same target. */
+/** Requires at least one target, and no action twice on the same target. Written steps differ in their text. */
 export function checkTargetsPresentAndDistinct({ actions }: GuardContext): GuardCheck {
   if (actions.length === 0) return failedCheck('targets', 'deny', 'GUARD_EMPTY_TARGETS', statement('no-action'));
   const seen = new Set<string>();
   for (const { name, target } of actions) {
     const key = `${name} ${entityKey(target)}`;
-    if (seen.has(key)) {
+    if (seen.has(key) && !isWrittenAction(name)) {
       const why = statement('named-twice', { action: name, target: target.id });
       return failedCheck('targets', 'deny', 'GUARD_EMPTY_TARGETS', why);
     }

@@ -4,6 +4,7 @@ import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isCapacityPlan } from '../../../model/plan.ts';
 import { isChosenByModel } from '../../../model/plans/chooser.ts';
+import { isWrittenAction } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { isSloNamed } from '../../../model/telemetry/slo.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
@@ -220,7 +221,8 @@ export function checkCircuitBreaker({ plan, facts, policy, actions, nowMs }: Gua
     }
     const afterMs = Math.max(nowMs - within, facts.breakerResetsAtMs?.get(key) ?? Number.NEGATIVE_INFINITY);
     const match = { ...agentsAttempts, target: key, cause: plan.cause.kind, afterMs };
-    const attempts = actionsBefore(plan, facts.history, match);
+    // Each written step is another text, so its failure says nothing of what the agent does by itself.
+    const attempts = actionsBefore(plan, facts.history, match).filter(({ name }) => !isWrittenAction(name));
     const { length: failures } = onePerDecision(
       attempts.filter((one) => (one.outcome === 'failed' && !one.background) || one.outcome === 'error'),
     );

@@ -1,6 +1,4 @@
 import type { ChangeTrait } from '../../../model/changes/recorded-change.ts';
-import { isDataStore } from '../../../model/cluster/stored-data.ts';
-import type { Workload } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
 import { statement, templated } from '../../../model/statement.ts';
@@ -73,10 +71,9 @@ export function checkLayerFiles({ effects, facts }: GuardContext): GuardCheck[] 
   });
 }
 
-/** Only another program, or a data store's own setting, is likely to change the format of stored data. */
-const keepsDataFormat = (traits: readonly ChangeTrait[], workload: Workload | undefined): boolean =>
-  workload !== undefined &&
-  !traits.some((trait) => trait === 'version' || trait === 'program' || (trait === 'setting' && isDataStore(workload)));
+/** Only another program is likely to have changed the format of stored data. */
+const keepsDataFormat = (traits: readonly ChangeTrait[]): boolean =>
+  !traits.includes('version') && !traits.includes('program');
 
 /** Asks before an earlier version or configuration opens data that the current one could write to. */
 export function checkOlderVersions({ effects, facts: { inventory } }: GuardContext): GuardCheck[] {
@@ -92,7 +89,7 @@ export function checkOlderVersions({ effects, facts: { inventory } }: GuardConte
     if (volumes.length === 0) return [];
     const traits = inventory.recordedChanges?.find(({ id }) => id === reverted?.id)?.traits;
     const why =
-      traits && keepsDataFormat(traits, workloads.get(workload))
+      traits && keepsDataFormat(traits)
         ? templated(keepsVersionOnData, workload, volumes.join(', '))
         : statement('older-version-on-data', { workload, volumes });
     return failedCheck(`stateAfter.version.${workload}`, 'ask', 'GUARD_OLDER_VERSION', why);

@@ -11,6 +11,7 @@ import { changesRevertedBy } from '../limits/reverts.ts';
 
 /** Who declares what an action writes; undefined if the live object is the only declaration that is known. */
 export function sourceOfAction(action: ActionSpec, inventory: Inventory): FieldSource | undefined {
+  if (action.name === 'setting.change') return action.params.setting.source;
   const { fields, revert } = settingsOf(action);
   if (fields !== undefined) return fields.patch.source;
   if (revert !== undefined) return changesRevertedBy(action, inventory)[0]?.source;
@@ -26,7 +27,8 @@ export function checkSources({ actions, facts, plan }: GuardContext): GuardCheck
   if (plan.kind === 'give-back') return [];
   return actions.flatMap((action) => {
     const source = sourceOfAction(action, facts.inventory);
-    if (source === undefined) return [];
+    // A setting is always shown with its source.
+    if (source === undefined || (action.name === 'setting.change' && source.resolve === undefined)) return [];
     const name = `stateAfter.source.${action.target.id}`;
     const why = describeFieldSource(source);
     return source.resolve === undefined ? passedCheck(name, why) : failedCheck(name, 'ask', 'GUARD_BREAKS_DEPLOY', why);

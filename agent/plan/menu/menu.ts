@@ -135,18 +135,18 @@ function rulingOn(
 }
 
 /** The work that a restart interrupts cannot be brought back, so the reader is told of any sign of it. */
-function whyAsking({ action }: MenuChoice, { plan }: Candidate, { agent, nowMs }: Situation): Statement {
+function whyAsking({ action }: MenuChoice, { plan, obstacles }: Candidate, { agent, nowMs }: Situation): Statement {
   const verdict =
     action === 'restart' ? evaluatePlan(agent, plan, 'apply', nowMs, undefined, decideVerdictWithDangers) : null;
-  return verdict?.dangers?.[0] ?? templated(phrase('it needs an approval'));
+  const ofData = obstacles.find(({ code }) => code === 'GUARD_DATA_LOSS');
+  return verdict?.dangers?.[0] ?? ofData?.why ?? templated(phrase('it needs an approval'));
 }
 
 /** A change that only a person can undo stays on the menu with the reason, since it may still be the cure. */
 function whyNotUndone({ action, value }: MenuChoice, situation: Situation) {
   if (action !== 'undo') return null;
-  const { workloads } = situation.topology.inventory;
   const reasons = changesUndoneBy(situation, value).map((change) =>
-    whyNotPermitted(change, workloads, situation.agent.guard.policy.limits),
+    whyNotPermitted(change, situation.agent.guard.policy.limits),
   );
   return reasons.find((why) => why !== null) ?? null;
 }

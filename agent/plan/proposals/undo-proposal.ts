@@ -21,7 +21,7 @@ export function compileUndo(
   proposer: Omit<Proposer, 'reason'>,
 ): Plan | ProposalRefusal {
   const { agent, topology, nowMs } = given;
-  const { recordedChanges = [], workloads } = topology.inventory;
+  const { recordedChanges = [] } = topology.inventory;
   const wanted = proposal.undo.toLowerCase();
   const named = recordedChanges.filter(
     ({ id, setId }) => id.toLowerCase() === wanted || setId.toLowerCase() === wanted,
@@ -30,14 +30,14 @@ export function compileUndo(
     named.filter(({ id }) => likelyChangesOf(agent.knowledge, incidentId).some((suspect) => suspect.id === id));
   const incident = openIncidents(agent.knowledge).find(({ id }) => blamedPart(id).length > 0);
   const chosen = incident === undefined ? named : blamedPart(incident.id);
-  const writable = chosen.filter((change) => whyNotUndoable(change, workloads) === null);
+  const writable = chosen.filter((change) => whyNotUndoable(change) === null);
   const permitted = writable.filter(
-    (change) => !change.deploy || whyNotPermitted(change, workloads, agent.guard.policy.limits) === null,
+    (change) => !change.deploy || whyNotPermitted(change, agent.guard.policy.limits) === null,
   );
   // If the policy permits no part, the guard says what it lacks.
   const changes = permitted.length > 0 ? permitted : writable;
   if (changes.length === 0) {
-    const [why] = chosen.flatMap((change) => whyNotUndoable(change, workloads) ?? []);
+    const [why] = chosen.flatMap((change) => whyNotUndoable(change) ?? []);
     const command = chosen.find(({ ended }) => !ended)?.deploy?.rollbackCommand;
     const id = proposal.undo.slice(0, 80);
     return why === undefined

@@ -1,6 +1,7 @@
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../../model/plan.ts';
+import { isAttempt } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from '../../guard/guard.ts';
 import { twinResolutionMs } from '../../guard/rehearsed.ts';
@@ -86,9 +87,7 @@ function divergence({ planner, analysis }: Scope, plan: Plan, nowMs: number) {
 function missIn(agent: Scope, { decisionIds }: Incident, nowMs: number): Statement | null {
   const { decisions } = agent.knowledge;
   const hasActedSince = (atMs: number) =>
-    decisions
-      .values()
-      .some((one) => !isPageOnlyPlan(one.plan) && one.actions.values().some((action) => action.atMs >= atMs));
+    decisions.values().some((one) => isAttempt(one.plan) && one.actions.values().some((action) => action.atMs >= atMs));
   for (const { plan, actions } of decisionIds.flatMap((id) => decisions.get(id) ?? [])) {
     const found = actions.size === 0 ? divergence(agent, plan, nowMs) : null;
     if (found !== null && found.lostMs - found.boundMs > measuredWithinMs && !hasActedSince(plan.atMs))

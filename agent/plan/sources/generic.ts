@@ -1,6 +1,7 @@
 import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
-import { isPageOnlyPlan, isPreparationStep } from '../../../model/plan.ts';
+import { isPreparationStep } from '../../../model/plan.ts';
+import { isAttempt } from '../../../model/plans/written-steps.ts';
 import type { Slo } from '../../../model/telemetry/slo.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { Offer } from '../candidate.ts';
@@ -73,7 +74,7 @@ function wholeFirst(drafts: readonly PlanDraft[]): readonly PlanDraft[] {
 function lastChangeAtMs({ decisions }: Knowledge, { decisionIds }: Incident): number {
   const changes = decisionIds
     .flatMap((id) => decisions.get(id) ?? [])
-    .filter(({ plan }) => plan.risk !== 'safe' && !isPageOnlyPlan(plan));
+    .filter(({ plan }) => plan.risk !== 'safe' && isAttempt(plan));
   return Math.max(...changes.flatMap(({ actions }) => [...actions.values()].map(({ atMs }) => atMs)));
 }
 

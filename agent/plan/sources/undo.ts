@@ -1,5 +1,5 @@
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
-import { whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
+import { dataRiskOfUndo, whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { countsAs } from '../../analyze/signals/trust.ts';
@@ -11,8 +11,8 @@ import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
 import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
 
-export const mayUndo = ({ guard, monitor }: AgentStateForPlanner, change: RecordedChange): boolean =>
-  whyNotPermitted(change, monitor.inventory?.workloads ?? [], guard.policy.limits) === null;
+export const mayUndo = ({ guard }: AgentStateForPlanner, change: RecordedChange): boolean =>
+  whyNotPermitted(change, guard.policy.limits) === null;
 
 /** One plan that undoes all blamed changes. None if the likeliest cannot be undone. */
 export function undoOfBlamedChanges(situation: Situation): Offer[] {
@@ -24,7 +24,10 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
     blamedChanges,
     nowMs,
   } = situation;
-  const changes = blamedChanges.filter((change) => mayUndo(agent, change));
+  // The upgrade of a data store is undone only if it is the likeliest itself, so that the other parts need not wait for an approver.
+  const changes = blamedChanges.filter(
+    (change, index) => mayUndo(agent, change) && (index === 0 || dataRiskOfUndo(change, inventory.workloads) === null),
+  );
   if (changes.length === 0 || changes[0] !== blamedChanges[0]) return [];
   const parts = undoPlanParts(changes);
   const [cause] = diagnosis.causes;

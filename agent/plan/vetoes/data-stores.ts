@@ -5,6 +5,7 @@ import { templated } from '../../../model/statement.ts';
 import { hasFixedReplicas } from '../../guard/run-once.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { membersOf, stillServes } from '../moves/workload-facts.ts';
+import { runsUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 import { causalEvidence } from '../sources/evidence.ts';
 import { restartedOnSuspicion, servesAlone } from './progress.ts';
@@ -18,11 +19,14 @@ export const copiesSingleton: Veto = ({ effect }, { agent, topology }) => {
     : null;
 };
 
-function storeInterruptedBy({ effect }: Candidate, { topology }: Situation): Workload | undefined {
+/** The model may know what the rules cannot see, so its choice goes to an approver, who is told of the danger. */
+function storeInterruptedBy(candidate: Candidate, { topology }: Situation): Workload | undefined {
+  const { effect, evidence } = candidate;
   const workload = topology.workloads.get(effect?.workloadId ?? '');
   const isResize = effect?.kind === 'cpu' || effect?.kind === 'memory';
   const interrupts = effect?.kind === 'restart' || (isResize && !workload?.pace?.resizesInPlace);
-  return interrupts && isDataStore(workload) ? workload : undefined;
+  if (!interrupts || !isDataStore(workload)) return undefined;
+  return evidence === 'model' && !runsUnattended(candidate) ? undefined : workload;
 }
 
 /** A diagnosed cure, such as for a leak or for a hung member of a group, goes ahead unless the store's work refutes it. */

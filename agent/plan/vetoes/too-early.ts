@@ -1,7 +1,7 @@
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { isAttempt } from '../../../model/plans/written-steps.ts';
 import { templated } from '../../../model/statement.ts';
 import { coordinatorsOf } from '../../analyze/services/pools.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
@@ -27,7 +27,7 @@ export const tooEarly: Veto = ({ effect, evidence }, situation) => {
   );
   const other = openIncidents(agent.knowledge)
     .flatMap((open) => lastDecision(agent.knowledge, open) ?? [])
-    .filter(({ plan, outcome }) => outcome === null && !isPageOnlyPlan(plan) && plan.prevents === undefined)
+    .filter(({ plan, outcome }) => outcome === null && isAttempt(plan) && plan.prevents === undefined)
     .filter(
       ({ plan, actions, approval }) =>
         actions.size > 0 || (plan.incidentId !== incident.id && approval?.state === 'requested'),

@@ -30,7 +30,7 @@ interface Row {
   readonly unless?: readonly EvidenceKind[];
 }
 
-/** These refuse a candidate that would do harm. The language model's choice outweighs none of them. */
+/** These refuse a candidate that would do harm. The language model's choice of a data store asks instead. */
 const refusals: readonly Row[] = [
   { veto: copiesSingleton, unless: testableEvidence },
   { veto: interruptsServingStore },

@@ -7,8 +7,6 @@ export const modelMoveTexts = {
   'an undo must be the only step': '되돌리기는 유일한 단계여야 합니다',
   '{0} is a data store or must run once, so a model may not change its number of replicas':
     '{0}: 데이터 저장소이거나 하나만 실행해야 하므로 모델이 레플리카 수를 바꿀 수 없습니다',
-  '{0} is a data store that still serves, so a model may not interrupt it':
-    '{0}: 아직 서비스 중인 데이터 저장소이므로 모델이 중단할 수 없습니다',
   'Blames: {0}': '지목한 대상: {0}',
   'Blames the change {0}': '지목한 변경: {0}',
   'the language model chose it': '언어 모델이 선택했습니다',

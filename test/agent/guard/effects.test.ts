@@ -4,6 +4,7 @@ import { effectsOf } from '../../../agent/guard/effects.ts';
 import { allEntities, findEntities } from '../../../agent/monitor/find-entities.ts';
 import { type ActionSpec, actionCatalogue, actionEntryOf, type BuiltInActionName } from '../../../model/actions.ts';
 import { type EntityRef, entityKinds } from '../../../model/entity.ts';
+import { isWrittenAction } from '../../../model/plans/written-steps.ts';
 import { verbatimStatement } from '../../../model/statement.ts';
 import {
   actionOn,
@@ -191,7 +192,9 @@ test('a node group that is named after a workload needs its kind', () => {
 
 test.each(names)('%s is denied by a hold or a manual change on what it affects, and nowhere else', (name) => {
   expect(blockers(example(name), held, 'GUARD_HELD')).toEqual(withCluster(affected[name]));
-  expect(blockers(example(name), changed, 'GUARD_PERSON_CHANGE')).toEqual(withCluster(affected[name]));
+  // The approver of a written step is told of a manual change, and decides.
+  const ofChange = isWrittenAction(name) ? new Set() : withCluster(affected[name]);
+  expect(blockers(example(name), changed, 'GUARD_PERSON_CHANGE')).toEqual(ofChange);
 });
 
 test.each([

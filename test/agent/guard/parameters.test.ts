@@ -1,10 +1,10 @@
-import { commandParamsWith, settingParamsWith } from './written-action.ts';
 import { expect, test } from 'vitest';
 import { actionParameterError, actionParameterNames, actionValidationError } from '../../../agent/guard/parameters.ts';
 import { type ActionName, type ActionSpec, actionCatalogue } from '../../../model/actions.ts';
 import { statement } from '../../../model/statement.ts';
 import { actionOn } from './fixture.ts';
 import { patchParamsWith } from './patch-action.ts';
+import { commandParamsWith, settingParamsWith } from './written-action.ts';
 
 const change = (name: string, from = '1:2.0~rc1-1+deb12u1', to = '1:2.0-1') => ({ package: name, from, to });
 const changes = (length: number) => ({ changes: Array.from({ length }, (_, index) => change(`lib${index}`)) });

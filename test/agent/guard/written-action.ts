@@ -1,5 +1,7 @@
 import { type ActionSpec, actionEntryOf } from '../../../model/actions.ts';
+import type { PlanProposal } from '../../../model/plan.ts';
 import type { PreparedCommand, PreparedSetting } from '../../../model/plans/written-repair.ts';
+import { isReadingCommand } from '../../../model/plans/written-steps.ts';
 
 const input = { to: null, count: 1, bytes: null };
 
@@ -24,3 +26,10 @@ export const settingOf = (id: string, more: Partial<PreparedSetting> = {}): Acti
   target: { kind: 'workload', id },
   params: settingParamsWith({ workloadIds: [id], ...more }),
 });
+
+/** It is a request to read if every step only reads. */
+export function writtenProposal(actions: readonly ActionSpec[]): PlanProposal {
+  const kind = actions.every(isReadingCommand) ? 'reading' : 'repair';
+  const written = { kind, purposes: actions.map(() => 'It is a test.'), mayLose: '' } as const;
+  return { source: 'model', by: null, reason: null, steps: [], clears: [], written };
+}

@@ -95,7 +95,7 @@ test('the pace holds the limits of the platform, and spares instances that only 
   );
 });
 
-test('the only replica is rolled back after an approval, if the policy allows its downtime and it is no data store', () => {
+test('the only replica is rolled back after an approval, if the policy allows its downtime', () => {
   const rollback = actionOn('workload.rollback', 'gateway', { toVersion: 'v0' });
   const effectOf = (more: GuardCase) =>
     verdictFor({ actions: [rollback], policy: withLimits('allowDowntime: [gateway]'), ...more }).split(' ')[0];
@@ -108,13 +108,13 @@ test('the only replica is rolled back after an approval, if the policy allows it
   const refused: GuardCase[] = [
     { policy: withLimits() },
     { policy: withLimits('allowDowntime: [worker]') },
-    { facts: factsWith({ dataVolumes: ['data'] }), plan: { kind: 'proposal' } },
-    { facts: factsWith({ isDataStore: true }) },
+    { facts: factsWith({ isDataStore: true }), plan: { trust: 'pushed' } },
     { actions: [actionOn('instance.stop', 'gateway-1')] },
     { ...undo, approval: null },
   ];
   for (const more of refused) expect(effectOf({ approval, ...more })).toBe('deny');
   expect(effectOf({ actions: [actionOn('instance.restart', 'gateway-1')] })).toBe('ask');
+  expect(effectOf({ facts: factsWith({ dataVolumes: ['data'] }), plan: { kind: 'proposal' } })).toBe('ask');
   const { checks } = decideVerdict(guardInputFor({ actions: [rollback], policy: withLimits() }));
   expect(checks.map(({ why }) => renderStatement(why)).join()).toContain('limits.allowDowntime: [gateway]');
   expect(checks.map(({ why }) => workloadNeedingDowntime(why))).toContain('gateway');
@@ -124,14 +124,10 @@ test('the only replica is rolled back after an approval, if the policy allows it
 test.each([
   actionOn('workload.restart', 'gateway'),
   actionOn('workload.set-resources', 'gateway', { cpuCores: 2, memoryBytes: null }),
-])('$name may take an only replica without data, but only with allowDowntime', (action) => {
+])('$name may take an only replica, but only with allowDowntime', (action) => {
   const policy = withLimits('allowDowntime: ["*"]');
   const cases = [{ policy }, { policy: withLimits() }, { policy, facts: factsWith({ isDataStore: true }) }];
-  expect(cases.map((more) => verdictFor({ actions: [action], ...more }).split(' ')[0])).toEqual([
-    'ask',
-    'deny',
-    'deny',
-  ]);
+  expect(cases.map((more) => verdictFor({ actions: [action], ...more }).split(' ')[0])).toEqual(['ask', 'deny', 'ask']);
 });
 
 test('restarts in turn run after an approval if each step holds the limits', () => {
@@ -167,16 +163,18 @@ test('a parameter of the wrong type is denied as such', () => {
 });
 
 test.each([
-  ['an application with a volume', 'failing-service', {}, 'ask'],
-  ['a store that fails', 'failing-service', { isDataStore: true }, 'deny'],
-  ['a store that hangs', 'unresponsive-service', { isDataStore: true }, 'ask'],
-  ['an in-memory store that hangs', 'unresponsive-service', { isDataStore: true, keepsDataInMemory: true }, 'deny'],
-] as const)('the restart of %s as an only replica', (_, kind, more, effect) => {
-  const verdict = verdictFor({
-    actions: [actionOn('workload.restart', 'gateway')],
-    policy: withLimits('allowDowntime: ["*"]'),
-    facts: factsWith({ dataVolumes: ['data'], ...more }),
-    plan: { cause: { kind, entity: { kind: 'workload', id: 'gateway' }, confidence: 0.9, signals: 1 } },
-  });
-  expect(verdict.split(' ')[0]).toBe(effect);
+  ['an application with a volume', 'failing-service', {}, false],
+  ['a store that fails', 'failing-service', { isDataStore: true }, true],
+  ['a store that hangs', 'unresponsive-service', { isDataStore: true }, false],
+  ['an in-memory store that hangs', 'unresponsive-service', { isDataStore: true, keepsDataInMemory: true }, true],
+] as const)('the restart of %s as an only replica asks', (_, kind, more, warnsOfData) => {
+  const { effect, checks } = decideVerdict(
+    guardInputFor({
+      actions: [actionOn('workload.restart', 'gateway')],
+      policy: withLimits('allowDowntime: ["*"]'),
+      facts: factsWith({ dataVolumes: ['data'], ...more }),
+      plan: { cause: { kind, entity: { kind: 'workload', id: 'gateway' }, confidence: 0.9, signals: 1 } },
+    }),
+  );
+  expect([effect, checks.some(({ name }) => name === 'stateAfter.dataStore.gateway')]).toEqual(['ask', warnsOfData]);
 });

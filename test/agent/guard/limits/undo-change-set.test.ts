@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { decideVerdict } from '../../../../agent/guard/decide.ts';
 import { planFootprintOf } from '../../../../agent/guard/footprint.ts';
 import type { GuardContext } from '../../../../agent/guard/guard-input.ts';
 import { checkReverts } from '../../../../agent/guard/limits/reverts.ts';
@@ -7,9 +8,19 @@ import { undoPlanParts } from '../../../../agent/plan/undo/undo-plan.ts';
 import type { RecordedChange } from '../../../../model/changes/recorded-change.ts';
 import type { RollbackChange } from '../../../../model/changes/rollback-change.ts';
 import type { Inventory } from '../../../../model/inventory.ts';
-import { verbatimStatement } from '../../../../model/statement.ts';
+import { keepsVersionOnData } from '../../../../model/plans/state-after.ts';
+import { hasTemplate, verbatimStatement } from '../../../../model/statement.ts';
 import { recordedChange } from '../../recorded-change.ts';
-import { actionOn, type GuardCase, noonMs, policyWith, priorAction, testCluster, verdictFor } from '../fixture.ts';
+import {
+  actionOn,
+  type GuardCase,
+  guardInputFor,
+  noonMs,
+  policyWith,
+  priorAction,
+  testCluster,
+  verdictFor,
+} from '../fixture.ts';
 import { revertWith } from '../state-after/cluster.ts';
 
 interface Given {
@@ -53,13 +64,33 @@ test('it stops once somebody else has written', () => {
   expect(verdictOn([{ ...change, ended: { how: 'overwritten', atMs: noonMs } }])).toBe('deny revertible');
 });
 
-test('a data store gets its limits back, but not its earlier version', () => {
-  const cluster = {
-    workloads: testCluster().workloads.map((workload) => ({ ...workload, isDataStore: true as const })),
-  };
-  expect(verdictOn([{ ...change, traits: ['version'] }], { cluster })).toBe('deny revertible');
-  expect(verdictOn([{ ...change, traits: ['takes-away'], undo: { rolledIds: [] } }], { cluster })).toMatch(/^ask /);
-});
+test.each([
+  ['version', ['older-version-on-data', 'templated']],
+  ['setting', ['templated']],
+] as const)(
+  'the undo of a data store’s %s asks, and warns of a migration only for another version',
+  (trait, warnings) => {
+    const workloads = testCluster().workloads.map((one) => ({
+      ...one,
+      isDataStore: true as const,
+      dataVolumes: ['data'],
+    }));
+    const recordedChanges = [{ ...change, traits: [trait] }];
+    const { steps, undoes } = undoPlanParts(recordedChanges);
+    const { effect, checks } = decideVerdict(
+      guardInputFor({
+        policy: policyWith({}, 'replace:rules: [{ id: any, effect: auto, actions: [change.revert], why: test }]'),
+        actions: steps.map(({ action }) => action),
+        plan: { undoes },
+        facts: { inventory: testCluster({ recordedChanges, workloads }) },
+      }),
+    );
+    expect(effect).toBe('ask');
+    const found = checks.filter(({ code }) => code === 'GUARD_OLDER_VERSION').map(({ why }) => why);
+    expect(found.map(({ code }) => code).sort()).toEqual(warnings);
+    expect(found.some((why) => hasTemplate(why, keepsVersionOnData))).toBe(trait === 'setting');
+  },
+);
 
 test('an only replica that is not listed is restarted only if it has been restarted with the change', () => {
   const limits = { keepHealthy: '{ gateway: 1 }', allowDowntime: '[worker]' };
