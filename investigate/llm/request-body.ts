@@ -33,9 +33,8 @@ export function llmRequestBody(
   const offersTools = Array.isArray(tools) && tools.length > 0;
   const configured = dialect.has('no-effort') ? undefined : server.reasoningEffort;
   const effort = offersTools && dialect.api === 'chat' && dialect.has('no-reasoning') ? 'none' : configured;
-  const isAnthropic = dialect.api === 'anthropic';
-  const form = { keepsBounds: !isAnthropic && !dialect.has('no-bounds'), leadsWithKind: !isAnthropic };
-  const schema = call.schema && !dialect.has('no-schema') ? portableSchema(call.schema, form) : undefined;
+  const keepsBounds = dialect.api !== 'anthropic' && !dialect.has('no-bounds');
+  const schema = call.schema && !dialect.has('no-schema') ? portableSchema(call.schema, keepsBounds) : undefined;
   // Writing to the cache costs more, so it pays only where a tool's result will continue the prompt.
   const isCached = server.promptCache && dialect.api === 'anthropic' && offersTools && !dialect.has('no-cache');
   return {
@@ -113,29 +112,16 @@ const bounds = /^(minimum|maximum|multipleOf|minLength|maxLength|minItems|maxIte
  * Adapts a JSON Schema to provider limits. Adds a type to each `enum`, as OpenAI's strict mode requires. Anthropic
  * rejects bounds, and Gemini too many of them; the caller checks them in the reply.
  */
-function portableSchema(
-  schema: unknown,
-  form: { readonly keepsBounds: boolean; readonly leadsWithKind: boolean },
-): unknown {
-  if (Array.isArray(schema)) return schema.map((one) => portableSchema(one, form));
+function portableSchema(schema: unknown, keepsBounds: boolean): unknown {
+  if (Array.isArray(schema)) return schema.map((one) => portableSchema(one, keepsBounds));
   if (typeof schema !== 'object' || schema === null) return schema;
-  const { enum: values, anyOf } = schema as JsonSchema;
-  const own = form.leadsWithKind && Array.isArray(anyOf) ? { ...schema, anyOf: anyOf.map(withKindFirst) } : schema;
+  const { enum: values } = schema as JsonSchema;
   const isText = Array.isArray(values) && values.every((one) => typeof one === 'string');
-  const entries = Object.entries(own).filter(
-    ([key, value]) => form.keepsBounds || typeof value !== 'number' || !bounds.test(key),
+  const entries = Object.entries(schema).filter(
+    ([key, value]) => keepsBounds || typeof value !== 'number' || !bounds.test(key),
   );
   return {
     ...(isText && { type: 'string' }),
-    ...Object.fromEntries(entries.map(([key, value]) => [key, portableSchema(value, form)])),
+    ...Object.fromEntries(entries.map(([key, value]) => [key, portableSchema(value, keepsBounds)])),
   };
-}
-
-/** OpenAI may refuse alternatives that begin with the same key, so each begins with the one that tells it from the others. */
-function withKindFirst(alternative: JsonSchema): JsonSchema {
-  const properties = Object.entries((alternative.properties ?? {}) as Record<string, JsonSchema>);
-  const kind = properties.find(([, { enum: values }]) => Array.isArray(values) && values.length === 1);
-  if (kind === undefined) return alternative;
-  const ordered = Object.fromEntries([kind, ...properties]);
-  return { ...alternative, properties: ordered };
 }

@@ -19,7 +19,8 @@ import { isPlaceholder, isSecretValue, looksLikeSecret, proseWord } from './valu
 /* Finds secrets by their name: a name, a link such as `=`, and a value. */
 
 const nameEnd = new RegExp(`(?:${secretStems}|dsn)[\\w.-]*`, 'gi');
-const upstream = /[ \t]{1,40}(?:(?:https?|grpcs?):\/\/[\w.:/$-]{1,200}|unix:[\w./-]{1,200}|[\w.-]{1,200}:\d{2,5});/y;
+const upstream =
+  /[ \t]{1,40}(?:(?:\$[a-z_]{1,40}){1,4}|(?:https?|grpcs?):\/\/[\w.:/$-]{1,200}|unix:[\w./-]{1,200}|[\w.-]{1,200}:\d{2,5});/y;
 const block = /[|>][+-]?\r?\n([ \t]+).*(?:\r?\n\1.*)*/y;
 const ends = {
   line: /[\r\n]/,

@@ -154,15 +154,17 @@ describe('limits of a request', () => {
     expect(requests).toHaveLength(sent);
   });
 
-  test.each([
-    ['responses', 'kind', 'run'],
-    ['anthropic', 'purpose', 'kind'],
-  ])('for the API %s, a written step begins with %s and ends with %s', async (api, first, last) => {
-    const provider = () => (api === 'anthropic' ? anthropic('end_turn') : responses([message(outputText(reply))]));
-    const { requests } = await advise(provider, { api }, { replySchema: stepsSchema(['command', 'file']) });
-    const { text, output_config } = requests[0]!.body;
-    const keys = Object.keys((text ?? output_config).format.schema.items.anyOf[0].properties);
-    expect([keys[0], keys.at(-1)]).toEqual([first, last]);
+  test('the schema of written steps keeps to the rules of OpenAI and of Anthropic', async () => {
+    const replySchema = stepsSchema(['menu', 'command', 'read', 'variable', 'file']);
+    const { requests } = await advise(() => anthropic('end_turn'), { api: 'anthropic' }, { replySchema });
+    const { schema } = requests[0]!.body.output_config.format;
+    const keys: string[][] = schema.items.anyOf.map(({ properties }: { properties: object }) =>
+      Object.keys(properties),
+    );
+    // OpenAI has refused alternatives with the same first key, and Anthropic's models may end a list after free text.
+    expect(new Set(keys.map(([first]) => first)).size).toBe(keys.length);
+    expect(new Set(keys.map((names) => names.at(-1)))).toEqual(new Set(['kind']));
+    expect(JSON.stringify(schema)).not.toMatch(/"(maxItems|maxLength|oneOf)"/);
   });
 
   test('a large model gets room to reason, and no more than it says that it can write', async () => {

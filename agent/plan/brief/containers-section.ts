@@ -69,8 +69,10 @@ function describeVariables(scope: BriefScope, id: string, { variables }: Contain
   const { words } = errorsOf(scope);
   const isNamed = ({ name }: { readonly name: string }) =>
     changed.has(name) || (words.has(name.toLowerCase()) && !routineVariable.test(name));
-  const others = variables.filter((one) => !isNamed(one) && !routineVariable.test(one.name));
-  const all = [...variables.filter(isNamed), ...(isSuspect ? others : [])].map(
+  // Compose sets them in another order for each container.
+  const sorted = variables.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  const others = sorted.filter((one) => !isNamed(one) && !routineVariable.test(one.name));
+  const all = [...sorted.filter(isNamed), ...(isSuspect ? others : [])].map(
     ({ name, value, from }) =>
       `${scope.quote(name, 80)}=${scope.quote(value, 120)}${from ? ` (${scope.quote(from, 70)})` : ''}`,
   );

@@ -128,6 +128,11 @@ test('a file gives away no secret, and none of its lines can pose as the brief o
   expect(shop.quoted).toContain(' |size = 1');
 });
 
+test('an upstream of nginx is no password, also if a variable holds it', async () => {
+  const shop = await start({ 'nginx.conf': '  proxy_pass $backend;\n  db_pass $ecret7Word;\n' });
+  expect(shop.open().quoted).toContain(' |  proxy_pass $backend;\n |  db_pass [secret]');
+});
+
 test('files and variables need the owner’s consent, the right to inspect, and the right to read the workload', async () => {
   const shop = (await start()).open();
   expect(shop.brief().text).toMatch(/POOL=4[\s\S]*size: 20/);
