@@ -33,6 +33,13 @@ test('--accept-all accepts the further drafts too, and the running agent leaves 
   expect(running.map(({ entry }) => entry.name)).toEqual(['fire']);
 });
 
+test('the correction of an entry is sent what was read for it', async () => {
+  const broken = { probes: [entry('fire', 'broken')] };
+  const kiln = await kilnWith({ replies: [first, broken, second], writesRepairs: true });
+  await kiln.run('review --accept-all --draft');
+  expect([kiln.states().fire, kiln.asked[2]]).toEqual(['accepted', expect.stringContaining('### recipes in kiln')]);
+});
+
 test('a model that may not be sent the output of commands gets no read', async () => {
   const kiln = await kilnThatReads(false);
   await kiln.run('review --accept-all --draft');

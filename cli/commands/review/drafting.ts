@@ -68,6 +68,6 @@ export async function correctEntry(
       ? t`Asking ${server} to correct ${name}. It is sent the redacted output.`
       : t`Asking ${server} to correct ${name}.`,
   );
-  const corrected = await correctCommand(config, io.integrations, failed, { lines, problem });
+  const corrected = await correctCommand(config, io.integrations, failed, { lines, problem }, session.commands());
   return corrected && replaceEntry(config.commands!, failed, undecided(corrected)) ? undecided(corrected) : null;
 }

@@ -1,7 +1,13 @@
 import type { Integration } from '../../../agent/integration.ts';
 import type { LanguageModelResponse } from '../../../agent/ports.ts';
 import { type ListedCommand, listCommands } from '../../../config/commands/acceptance.ts';
-import { type CommandOf, type Commands, commandKinds, noCommands } from '../../../config/commands/schema.ts';
+import {
+  type CommandOf,
+  type Commands,
+  commandKinds,
+  isForDrafting,
+  noCommands,
+} from '../../../config/commands/schema.ts';
 import type { Config, LlmConfig } from '../../../config/config.ts';
 import { createChatLanguageModel } from '../../../investigate/llm/chat-model.ts';
 import { promptText } from '../../../investigate/prompts.ts';
@@ -115,11 +121,15 @@ export async function correctCommand(
   integrations: readonly Integration[],
   { kind, entry }: ListedCommand,
   tried: { readonly lines: readonly string[]; readonly problem?: string | undefined },
+  present: Commands = noCommands,
 ): Promise<ListedCommand | null> {
   const { llm } = config;
   if (llm === null) return null;
   const seen = await readWorkloads(config, integrations, { workloads: [entry.workload] });
   if (seen.workloads.length === 0) return null;
+  // The entry may rest on what was read in any workload.
+  const reads = listCommands(present).filter((one) => isForDrafting(one.entry));
+  const read = llm.writesRepairs ? await sectionsOfReads(config, integrations, reads) : [];
   const { name, workload, purpose, exec, user, container, creates, deletes, credentials = {} } = entry;
   const given = {
     name,
@@ -133,7 +143,8 @@ export async function correctCommand(
     credentials: Object.keys(credentials),
   };
   const why = llm.writesRepairs ? [tried.problem ?? [], tried.lines.slice(-30)].flat().join('\n') : '';
-  const reply = await ask(llm, seen, [], [{ kind, name, given, why: `It failed in the healthy application.\n${why}` }]);
+  const failed = { kind, name, given, why: `It failed in the healthy application.\n${why}` };
+  const reply = await ask(llm, seen, [], [failed], { read });
   const corrected =
     'kept' in reply ? reply.kept.find((one) => one.kind === kind && one.entry.name === name) : undefined;
   const runOf = (one: ListedCommand['entry']) => JSON.stringify([one.exec, one.user, one.container, one.timeout]);
