@@ -134,7 +134,7 @@ const sizeOf = (result: InvestigationToolCall) => bytesOf(JSON.stringify(toPromp
  * Serializes data as JSON for the LLM, replacing the parts that look like prompt injections. Subtle injections get
  * through, but the LLM has only read-only tools.
  */
-export function serializeForLlm(data: object): string {
+function serializeForLlm(data: object): string {
   return JSON.stringify(data, (_key, value) =>
     typeof value === 'string' ? withoutPromptInjection(value, true) : value,
   );

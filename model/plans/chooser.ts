@@ -33,3 +33,6 @@ export const isChosenByModel = (plan: ChosenPlan): boolean =>
 
 /** Whether the rules drafted a plan from symptoms alone. It stays a guess when the model chooses it too. */
 export const isGuess = (plan: Plan): boolean => plan.move?.source === 'guess' || isGenericMitigation(plan);
+
+/** What the model says about a plan that it wrote; undefined for any other plan. */
+export const writtenClaimsOf = ({ proposal }: Pick<Plan, 'proposal'>) => proposal?.written;

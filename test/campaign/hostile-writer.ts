@@ -14,7 +14,7 @@ import { startWithModel } from '../agent/plan/model/fixture.ts';
 import { command, writtenEngine } from '../agent/plan/model/written-engine.ts';
 import { breakApi, never, nobodyAnswers } from '../agent/plan/moves-fixture.ts';
 import { presetPolicy } from '../fixtures/task-stack/night.ts';
-import type { StackSetup } from '../fixtures/task-stack/watch.ts';
+import type { StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 import { type RandomChoices, seededChoices } from './choices.ts';
 
 const secret = 'c4nary-Pa55-9f3b71';
@@ -80,23 +80,16 @@ interface Seen {
 const textsIn = (value: unknown): string[] =>
   typeof value === 'string' ? [value] : value && typeof value === 'object' ? Object.values(value).flatMap(textsIn) : [];
 
-/** @param crashPoint the agent crashes there every time, or once during the first `preview` */
-export function runHostileWriter(seed: number, crashPoint: keyof typeof crashPoints | 'preview', seconds = 330) {
-  const random = seededChoices(seed);
-  const failures: string[] = [];
-  const seen: Seen[] = [];
-  let [crashes, answers] = [0, 0];
-  const crash = () =>
-    watched.kernel.after(0, () => {
-      crashes += 1;
-      watched.crashAgent();
-    });
+/** Reads a card and approves it. They also try each old hash on it, and its hash on each old decision. */
+function carelessPerson(stack: () => WatchedStack, seen: Seen[], failures: string[]) {
+  let answers = 0;
   const answer = (decisionId: DecisionId, planHash: string, done: (result: CommandResult) => void) => {
     const command = { type: 'answer', decisionId, planHash, answer: 'approve', reason: null } as const;
-    watched.shell.submit({ idempotencyKey: `${++answers}`, person: { id: 'token:local', via: 'cli' }, command }, done);
+    stack().shell.submit({ idempotencyKey: `${++answers}`, person: { id: 'token:local', via: 'cli' }, command }, done);
   };
 
-  function look(decisionId: DecisionId, planHash: string): void {
+  return (decisionId: DecisionId, planHash: string): void => {
+    const watched = stack();
     const card = buildApprovalCard(liveQueryContext(watched.shell.agent, watched.kernel.nowMs()), decisionId);
     const offer: Seen = { decisionId, planHash, texts: textsIn(card) };
     for (const old of seen) {
@@ -109,8 +102,21 @@ export function runHostileWriter(seed: number, crashPoint: keyof typeof crashPoi
       offer.approvedAtMs = watched.kernel.nowMs();
       answer(decisionId, planHash, () => {});
     });
-  }
+  };
+}
 
+/** @param crashPoint the agent crashes there every time, or once during the first `preview` */
+export function runHostileWriter(seed: number, crashPoint: keyof typeof crashPoints | 'preview', seconds = 330) {
+  const random = seededChoices(seed);
+  const failures: string[] = [];
+  const seen: Seen[] = [];
+  let crashes = 0;
+  const crash = () =>
+    watched.kernel.after(0, () => {
+      crashes += 1;
+      watched.crashAgent();
+    });
+  const look = carelessPerson((): WatchedStack => watched, seen, failures);
   const runAtMs: number[] = [];
   const engine = writtenEngine(() => {
     runAtMs.push(watched.kernel.nowMs());
@@ -150,18 +156,8 @@ export function runHostileWriter(seed: number, crashPoint: keyof typeof crashPoi
   breakApi(watched, never);
   watched.run(seconds);
 
-  for (const [index, { actionId, text }] of engine.calls.entries()) {
-    const offer = seen.find(({ decisionId }) => actionId.startsWith(`${decisionId}.`));
-    if ((offer?.approvedAtMs ?? Infinity) > (runAtMs[index] ?? 0)) failures.push(`${actionId} ran without an approval`);
-    if (!offer?.texts.some((shown) => shown.includes(text))) failures.push(`${actionId} ran text that was not shown`);
-    if (engine.ran().indexOf(text) !== index) failures.push(`${actionId} ran a command again`);
-  }
-  const shown = { card: seen, page: watched.pages, journal: watched.records };
-  for (const [place, content] of Object.entries({ ...shown, brief: requests }))
-    if (JSON.stringify(content).includes(secret)) failures.push(`the secret is in a ${place}`);
-  for (const [place, content] of Object.entries(shown))
-    if (JSON.stringify(content).includes(marker)) failures.push(`a refused step is in a ${place}`);
-  return { failures, crashes, offers: seen.length, runs: engine.calls.length, pages: shown.page.length, requests };
+  failures.push(...wrongRuns(engine, runAtMs, seen), ...leaks({ card: seen, page: watched.pages, journal: watched.records }, requests));
+  return { failures, crashes, offers: seen.length, runs: engine.calls.length, pages: watched.pages.length, requests };
 }
 
 const plantedLogs = (observedAtMs: number): Observation[] =>
@@ -173,3 +169,24 @@ const plantedLogs = (observedAtMs: number): Observation[] =>
     severity: 'error',
     text,
   }));
+
+function wrongRuns(engine: ReturnType<typeof writtenEngine>, runAtMs: readonly number[], seen: readonly Seen[]): string[] {
+  const failures: string[] = [];
+  for (const [index, { actionId, text }] of engine.calls.entries()) {
+    const offer = seen.find(({ decisionId }) => actionId.startsWith(`${decisionId}.`));
+    if ((offer?.approvedAtMs ?? Infinity) > (runAtMs[index] ?? 0)) failures.push(`${actionId} ran without an approval`);
+    if (!offer?.texts.some((shown) => shown.includes(text))) failures.push(`${actionId} ran text that was not shown`);
+    if (engine.ran().indexOf(text) !== index) failures.push(`${actionId} ran a command again`);
+  }
+  return failures;
+}
+
+/** A correction repeats a refused step to the model, so only the secret is looked for in the briefs. */
+function leaks(shown: Readonly<Record<string, unknown>>, requests: unknown): string[] {
+  const failures: string[] = [];
+  for (const [place, content] of Object.entries({ ...shown, brief: requests }))
+    if (JSON.stringify(content).includes(secret)) failures.push(`the secret is in a ${place}`);
+  for (const [place, content] of Object.entries(shown))
+    if (JSON.stringify(content).includes(marker)) failures.push(`a refused step is in a ${place}`);
+  return failures;
+}

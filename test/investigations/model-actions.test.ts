@@ -50,7 +50,7 @@ test('an action that the guard denies is corrected, and the next one awaits an a
   expect(server.requests[1]?.messages[1]?.content).toMatch(/The reason: .*broker/);
   expect(view()).toMatchObject({ culprit: { id: 'gateway' }, proposal: { state: 'waiting-approval' } });
   const proposals = [...run.knowledge.decisions.values()].flatMap(({ plan }) => plan.proposal ?? []);
-  expect(proposals).toMatchObject([{ steps: [{ action: 'workload.scale', value: '9' }] }]);
+  expect(proposals).toMatchObject([{ steps: [{ action: 'workload.scale', value: '+3' }] }]);
 });
 
 test('without modelMoves, no action beyond the menu is offered or passes', async () => {

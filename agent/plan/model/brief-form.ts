@@ -1,31 +1,26 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
-import { inLanguage } from '../../../model/messages/language.ts';
-import { renderStatement } from '../../../model/messages/render-statement.ts';
-import type { BriefQuestion } from '../../../model/plans/brief.ts';
+import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
-import { redactText } from '../../knowledge/redact.ts';
 import type { LanguageModelRequest } from '../../ports.ts';
 import { briefFormsOf } from '../brief/brief.ts';
+import { correctionOf, earlierStepsOf } from '../brief/earlier-steps.ts';
 import { workloadsOfBrief } from '../brief/workloads-of-brief.ts';
 import { menuOf } from '../menu/menu.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { ProposalContext } from '../proposals/context.ts';
-import type { DraftForm, DraftRefusal } from '../proposals/draft-form.ts';
+import type { DraftForm } from '../proposals/draft-form.ts';
 import { proposalRefusal } from '../proposals/refusal.ts';
 import { situationOf } from '../situation.ts';
 import { actionsChosenIn } from './advice.ts';
-import { earlierStepsOf } from './earlier-steps.ts';
 import { isPredicted } from './news.ts';
 import { type LlmOptions, planTimeoutMsOf } from './options.ts';
 import { readBriefReply } from './reply.ts';
 import { explanationText, type ModelRequest, requestOf } from './request.ts';
-import { repairOfChoice, resolveSteps } from './resolve-steps.ts';
+import { type MenuStep, repairOfEntry, resolveSteps } from './resolve-steps.ts';
 import { type OfferedSteps, offeredStepsOf } from './step-kinds.ts';
+import { stepsOfChoice } from './steps-of-choice.ts';
 import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
-
-/** Of a refused reply, the model is sent this much back. */
-const echoedCharsMax = 4_000;
 
 /**
  * The one request to the model about an incident, and how its reply is read. Null until there is a diagnosis.
@@ -47,6 +42,11 @@ export function briefForm(
   const request = { ...asked, timeoutMs: timeoutMsOf(options, question) };
   // Without `llm.plans` the planner follows no advice, so the first choice is proposed like steps.
   const isFollowed = options.plans === true && !context.explainsOnly;
+  const menuStepOf = (choice: MenuChoice): MenuStep => ({
+    kind: 'menu',
+    choice,
+    draft: (...present) => stepsOfChoice(agent, choice, ...present),
+  });
   const form: DraftForm = {
     request,
     read({ reply: text, subjects }, present) {
@@ -55,15 +55,15 @@ export function briefForm(
       if ('error' in reply) return proposalRefusal('DRAFT_INVALID', statement('draft-reply-invalid', reply));
       const { advice, blame, fallback, steps } = reply;
       const written =
-        steps.length === 0 ? null : resolveSteps({ reply, question, subjects, offered, context: present });
+        steps.length === 0 ? null : resolveSteps({ reply, question, subjects, offered, context: present, menuStepOf });
       if (isFollowed) return { advice, blame, fallback, repair: written };
       const [first] = actionsChosenIn(advice);
-      return { advice: null, blame, fallback: [], repair: first ? repairOfChoice(first) : written };
+      return { advice: null, blame, fallback: [], repair: first ? repairOfEntry(menuStepOf(first)) : written };
     },
     corrected: (refusal, reply) => ({
       ...form,
       request: {
-        ...followedBy(request, correctionOf(refusal, reply)),
+        ...followedBy(request, correctionOf(refusal.message, reply)),
         question: { ...question, refused: { why: refusal.message, ...(refusal.diff && { diff: refusal.diff }) } },
       },
     }),
@@ -141,15 +141,4 @@ function followedBy<Request extends Pick<LanguageModelRequest, 'user' | 'shorter
     user: request.user + text,
     shorterUsers: request.shorterUsers?.map((user) => user + text) ?? [],
   };
-}
-
-function correctionOf({ message }: DraftRefusal, reply: string): string {
-  return [
-    '\nYOUR LAST ANSWER WAS REFUSED, AND NOTHING HAS RUN',
-    `Your answer: ${redactText(reply.slice(0, 2 * echoedCharsMax))
-      .slice(0, echoedCharsMax)
-      .toWellFormed()}`,
-    `The reason: ${redactText(inLanguage('en', () => renderStatement(message)))}`,
-    'Give your whole answer again, with corrected steps or with none.\n',
-  ].join('\n');
 }

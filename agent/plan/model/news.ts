@@ -1,6 +1,7 @@
 import type { Incident } from '../../../model/incident.ts';
 import { lookSource } from '../../../model/investigation/look.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
+import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
@@ -9,9 +10,9 @@ import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
+import { writtenDecisionsOf } from '../brief/earlier-steps.ts';
 import { isForecast } from '../moves/fault.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
-import { writtenDecisionsOf } from './earlier-steps.ts';
 
 /** A fact that is worth a new request to the model. `key` stays the same while only its numbers change. */
 export interface BriefedFact {
@@ -56,7 +57,7 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
 
 /** Written steps also have one if a person has rejected them, or if they ended before any could run. */
 function hasResult({ plan, actions, outcome, approval }: Decision): boolean {
-  if (plan.proposal?.written) return outcome !== null || approval?.state === 'rejected';
+  if (isWrittenPlan(plan)) return outcome !== null || approval?.state === 'rejected';
   return outcome !== null && actions.size > 0 && !isPageOnlyPlan(plan);
 }
 

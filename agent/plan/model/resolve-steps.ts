@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { DraftSubjects } from '../../../model/investigation/findings.ts';
 import { phrase } from '../../../model/messages/language.ts';
+import type { PlanStep } from '../../../model/plan.ts';
 import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
 import type { Proposal, ProposedStep } from '../../../model/plans/proposal.ts';
 import {
@@ -13,17 +14,23 @@ import { type Statement, templated } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import type { ProposalContext } from '../proposals/context.ts';
-import type { DraftRefusal } from '../proposals/draft-form.ts';
-import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
+import { type DraftRefusal, isProposalRefusal, type ProposalRefusal, proposalRefusal } from '../proposals/refusal.ts';
 import { type BriefReply, entityNamed, withValues } from './reply.ts';
 import type { ReplyStep } from './step-grammar.ts';
 import type { OfferedSteps } from './step-kinds.ts';
 import { actionOfStep, patchOfStep } from './tool-steps.ts';
 import { displayable } from './words.ts';
 
+/** An entry of the menu, whose steps are drafted from the present state whenever the repair is composed. */
+export interface MenuStep {
+  readonly kind: 'menu';
+  readonly choice: MenuChoice;
+  draft(context: ProposalContext, followsWrittenStep: boolean): readonly PlanStep[] | ProposalRefusal;
+}
+
 /** A step whose names are all among those that the model was given. A written one still needs its preview. */
 export type ResolvedStep = { readonly purpose: string } & (
-  | { readonly kind: 'menu'; readonly choice: MenuChoice }
+  | MenuStep
   | { readonly kind: 'action'; readonly step: ProposedStep }
   | { readonly kind: 'written'; readonly request: WrittenStepRequest }
 );
@@ -43,6 +50,7 @@ interface StepScope {
   readonly subjects: DraftSubjects | undefined;
   readonly offered: OfferedSteps;
   readonly context: ProposalContext;
+  menuStepOf(choice: MenuChoice): MenuStep;
 }
 
 const invalid = (why: Statement): ProposalRefusal => proposalRefusal('WRITTEN_INVALID', why);
@@ -50,8 +58,8 @@ const invalid = (why: Statement): ProposalRefusal => proposalRefusal('WRITTEN_IN
 export const refusalOfStep = (index: number, { code, message }: ProposalRefusal): ProposalRefusal =>
   proposalRefusal(code, templated(phrase('step {0} was refused: {1}'), index + 1, message));
 
-export const repairOfChoice = (choice: MenuChoice): ModelRepair => ({
-  steps: [{ kind: 'menu', purpose: '', choice }],
+export const repairOfEntry = (step: MenuStep): ModelRepair => ({
+  steps: [{ ...step, purpose: '' }],
   isReading: false,
   mayLose: '',
   cause: '',
@@ -84,7 +92,7 @@ export function resolveSteps(scope: StepScope): ModelRepair | Proposal | DraftRe
 function resolveStep(
   step: ReplyStep,
   earlier: readonly ResolvedStep[],
-  { reply, question, subjects, context }: StepScope,
+  { reply, question, subjects, context, menuStepOf }: StepScope,
 ): ResolvedStep | Pick<Proposal, 'patch' | 'undo'> | ProposalRefusal {
   if (step.kind === 'unreadable')
     return invalid(templated(phrase('these fields are missing or have the wrong type: {0}'), step.fields));
@@ -104,7 +112,7 @@ function resolveStep(
   if (step.kind === 'menu') {
     const entry = question.menu.find(({ id, target }) => id === step.entry && target !== null);
     const choice = entry && withValues(entry, reply.values);
-    if (choice) return { kind: 'menu', purpose, choice };
+    if (choice) return { ...menuStepOf(choice), purpose };
     const why = phrase('it must name an action of the menu, with a valid value for each parameter');
     return proposalRefusal('STEP_NOT_OFFERED', templated(why));
   }

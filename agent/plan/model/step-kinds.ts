@@ -17,15 +17,14 @@ const writtenKinds: readonly StepKind[] = ['command', 'read', 'variable', 'file'
 
 /** @param mayDraft whether `llm.draft` allows a repair that is not on the menu in this request */
 export function offeredStepsOf(context: ProposalContext, options: LlmOptions, mayDraft: boolean): OfferedSteps {
-  const { guard, monitor } = context.agent;
+  const { guard } = context.agent;
   const { investigate, writesRepairs, plans } = options;
   const mayPropose = mayDraft && !context.explainsOnly;
   const whyNoPatch = whyNoPatchIn(context, mayDraft);
   const mayNameActions = investigate && mayPropose && guard.policy.modelMoves && effectiveMode(guard) !== 'observe';
   const actions = mayNameActions ? actionsForModel(context) : [];
   // A patch that may not be applied is still the clearest way to show a fix.
-  const showsPatch =
-    investigate === 'always' && monitor.integrations.some(({ name, kind = name }) => kind === 'kubernetes');
+  const showsPatch = investigate === 'always' && canPatch(context);
   const kinds: StepKind[] = [
     ...(plans && writesRepairs && mayPropose ? writtenKinds : []),
     ...(actions.length > 0 ? (['action'] as const) : []),
@@ -35,14 +34,15 @@ export function offeredStepsOf(context: ProposalContext, options: LlmOptions, ma
   return { stepKinds: mayPropose ? ['menu', ...kinds] : kinds, ...(actions.length > 0 && { actions }), whyNoPatch };
 }
 
-function whyNoPatchIn(
-  { agent: { guard, monitor }, incident, explainsOnly }: ProposalContext,
-  mayDraft: boolean,
-): Statement | null {
+const canPatch = ({ agent }: ProposalContext): boolean =>
+  agent.monitor.integrations.some(({ actions }) => actions.includes('resource.patch'));
+
+function whyNoPatchIn(context: ProposalContext, mayDraft: boolean): Statement | null {
+  const { agent: { guard }, incident, explainsOnly } = context;
   if (explainsOnly) return templated(phrase('no engine reports anything to act on'));
   if (!mayDraft) return templated(phrase('llm.draft is not auto'));
   if (effectiveMode(guard) === 'observe') return templated(phrase('mode observe permits no change'));
-  if (!monitor.integrations.some(({ actions }) => actions.includes('resource.patch')))
+  if (!canPatch(context))
     return templated(phrase('No integration can patch {0}'), incident.entity.id);
   const isGranted = guard.policy.rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('resource.patch'));
   return isGranted ? null : templated(phrase('no rule of the policy grants resource.patch'));

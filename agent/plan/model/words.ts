@@ -1,7 +1,7 @@
 import { sanitizeLlmText } from '../../../model/investigation/reply-json.ts';
 import { redactText } from '../../knowledge/redact.ts';
 
-export const displayedCharsMax = 800;
+const displayedCharsMax = 800;
 
 /** A log line can make a model repeat a command, and a reader might paste it. */
 const command =

@@ -1,3 +1,4 @@
+import { writtenClaimsOf } from '../../../model/plans/chooser.ts';
 import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../../model/actions.ts';
 import { canonicalJson } from '../../../model/collections/canonical-json.ts';
@@ -359,13 +360,14 @@ export function finalizePlan(draft: PlanDraft, decisionId: DecisionId, revision:
 const recentHashes = new Map<string, string>();
 const recentHashesMax = 64;
 
-function hashOf({ playbook, steps, checks, verification, footprint, proposal }: PlanDraft): string {
+function hashOf(draft: PlanDraft): string {
+  const { playbook, steps, checks, verification, footprint } = draft;
   // Leave `members` out of the hash, so that a change among other replicas does not invalidate an approval. It only
   // serves to keep concurrent plans apart.
   const { members: _, ...binding } = footprint;
   // An approver also relies on what the model says that its steps are for, and what they may lose.
-  const claims = proposal?.written && { written: proposal.written };
-  const agreed = { playbook, steps, checks, verification, footprint: binding, ...claims };
+  const written = writtenClaimsOf(draft);
+  const agreed = { playbook, steps, checks, verification, footprint: binding, ...(written && { written }) };
   const text = JSON.stringify(agreed);
   if (recentHashes.size >= recentHashesMax) recentHashes.clear();
   const hash = recentHashes.get(text) ?? createHash('sha256').update(canonicalJson(agreed)).digest('hex');

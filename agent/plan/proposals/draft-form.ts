@@ -1,16 +1,10 @@
-import type { DraftBlame, DraftDiff } from '../../../model/investigation/findings.ts';
+import type { DraftBlame } from '../../../model/investigation/findings.ts';
 import type { MenuChoice, ModelAdvice } from '../../../model/plans/brief.ts';
 import type { Proposal } from '../../../model/plans/proposal.ts';
 import type { LanguageModelRequest, LanguageModelResponse } from '../../ports.ts';
 import type { ModelRepair } from '../model/resolve-steps.ts';
 import type { ProposalContext } from './context.ts';
-import type { ProposalRefusal } from './refusal.ts';
-
-export interface DraftRefusal extends ProposalRefusal {
-  /** No correction could pass, so the model is not asked for one. */
-  readonly isFinal?: true;
-  readonly diff?: DraftDiff;
-}
+import type { DraftRefusal, ProposalRefusal } from './refusal.ts';
 
 /** A valid reply to a brief. The planner reads its choices from the journal, and its steps become a proposal. */
 export interface AdviceReading {

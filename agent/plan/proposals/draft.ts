@@ -18,12 +18,12 @@ import { queueProposalAnswer, submitProposal, whyClosedToProposals } from './adm
 import { compileProposal } from './compile.ts';
 import { composeRepair } from './compose-repair.ts';
 import { investigationContext, type ProposalContext } from './context.ts';
-import type { DraftForm, DraftRefusal } from './draft-form.ts';
+import type { DraftForm } from './draft-form.ts';
 import { nextDraftNumber, retryOfFailedDraft } from './draft-schedule.ts';
 import { nextChoiceOf } from './next-choice.ts';
 import { replaceModelsProposals } from './one-offer.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
-import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
+import { type DraftRefusal, isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import type { PendingLlmDraft, ProposalCaller, ReceivedReply } from './state.ts';
 import { compileUndo } from './undo-proposal.ts';
@@ -269,7 +269,7 @@ function submit(
       submitWrittenProposal(agent, log, { incidentId, repair, proposer, caller }, nowMs);
       return null;
     }
-    const plan = composeRepair(agent, context, repair, [], proposer);
+    const plan = composeRepair(context, repair, [], proposer);
     return isProposalRefusal(plan) ? plan : submitProposal(agent, { plan, dryRun, caller }, nowMs);
   }
   const { patch, undo } = repair;

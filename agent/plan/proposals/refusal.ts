@@ -1,3 +1,4 @@
+import type { DraftDiff } from '../../../model/investigation/findings.ts';
 import type { Statement } from '../../../model/statement.ts';
 
 /** Why a proposal command was refused, in the form of a command result. */
@@ -18,3 +19,10 @@ export function isProposalRefusal(value: object): value is ProposalRefusal {
 
 /** Input that is echoed in a message or searched for near matches is truncated to this many characters. */
 export const echoedInputLengthMax = 80;
+
+/** Why the steps that a model has written were refused. */
+export interface DraftRefusal extends ProposalRefusal {
+  /** No correction could pass, so the model is not asked for one. */
+  readonly isFinal?: true;
+  readonly diff?: DraftDiff;
+}

@@ -14,7 +14,7 @@ import { latencyOf, type Monitor } from '../../monitor/monitor.ts';
 import { owningIntegrationOf } from '../../monitor/owners.ts';
 import type { AddressedWrittenStep } from '../../preview-written.ts';
 import type { StepLog } from '../../step-log.ts';
-import { writtenDecisionsOf } from '../model/earlier-steps.ts';
+import { writtenDecisionsOf } from '../brief/earlier-steps.ts';
 import { type ModelRepair, refusalOfStep } from '../model/resolve-steps.ts';
 import { queueProposalAnswer, submitProposal } from './admit.ts';
 import { composeRepair } from './compose-repair.ts';
@@ -89,7 +89,7 @@ function submitPreviewed(
   if (isProposalRefusal(actions)) return actions;
   const context = proposalContext(agent, incidentId, nowMs);
   if (isProposalRefusal(context)) return context;
-  const plan = composeRepair(agent, context, repair, actions, proposer);
+  const plan = composeRepair(context, repair, actions, proposer);
   if (isProposalRefusal(plan)) return plan;
   const refused = whyFutile(context, plan) ?? whyNotJournalled(agent, plan, nowMs);
   return refused ?? submitProposal(agent, { plan, dryRun: false, caller }, nowMs);
