@@ -1,15 +1,21 @@
 import { fitsMenu, isCommandStep, type RepairStep, scriptOf } from '../../../model/actions/repair-steps.ts';
 import { idNamed } from '../../../model/cluster/entity-alias.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
+import { templated } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { resembles } from '../../knowledge/earlier-cure.ts';
-import type { Topology } from '../../monitor/topology.ts';
 import type { StepLog } from '../../step-log.ts';
 import type { ResolvedStep } from '../model/resolve-steps.ts';
+import { moveScopeOf } from '../moves/fault.ts';
 import { isModelReading } from '../planner-state.ts';
+import type { ProposalContext } from '../proposals/context.ts';
+import { proposalRefusal } from '../proposals/refusal.ts';
 import type { AgentStateForProposals } from '../proposals/scope.ts';
 import { submitWrittenProposal } from '../proposals/written-proposal.ts';
 import type { Situation } from '../situation.ts';
+import { draftChoice } from './draft-choice.ts';
 
 /**
  * Offers a kept repair that cannot stand on the menu as a written repair, once in an incident, if no model has answered. One
@@ -25,7 +31,7 @@ export function submitKeptSteps(agent: AgentStateForProposals, log: StepLog, sit
     if (!repair?.steps || !repair.keptFrom || fitsMenu(repair.steps)) continue;
     if (!resembles(knowledge, repair.keptFrom, incident)) continue;
     const { steps: kept, purpose, deletes } = repair;
-    const steps = kept.map((step, index) => resolved(step, kept.slice(0, index), purpose, topology));
+    const steps = kept.map((step, index) => resolved(step, kept.slice(0, index), purpose, situation));
     if (!steps.every((step) => step !== null)) continue;
     const submission = {
       incidentId: incident.id,
@@ -44,14 +50,15 @@ function resolved(
   step: RepairStep,
   earlier: readonly RepairStep[],
   purpose: string,
-  topology: Topology,
+  { agent, topology }: Situation,
 ): ResolvedStep | null {
   const id = idNamed([topology.inventory], 'workload', step.workload);
   if (id === undefined) return null;
   const members = topology.instancesOfWorkload.get(id) ?? [];
   if ('restart' in step) {
     const action = members.some(({ state }) => state === 'running') ? 'restart' : 'start';
-    return { kind: 'menu', purpose, choice: { action, target: workloadRef(id), value: null } };
+    const choice = { action, target: workloadRef(id), value: null } as const;
+    return { kind: 'menu', purpose, choice, draft: (context) => restartSteps(agent, choice, context) };
   }
   const container = step.container ?? null;
   if (!isCommandStep(step)) {
@@ -76,4 +83,10 @@ function resolved(
     purpose,
     request: { kind: 'command', target: { kind: 'instance', id: replica.id }, ...command },
   };
+}
+
+function restartSteps(agent: Situation['agent'], choice: MenuChoice, { incident, nowMs }: ProposalContext) {
+  const scope = moveScopeOf(agent, incident, nowMs);
+  const draft = scope && draftChoice(scope, choice, { source: 'model', why: templated(phrase('the language model chose it')) });
+  return draft?.steps ?? proposalRefusal('PROPOSAL_NOT_APPLICABLE', templated(phrase('that entry no longer applies')));
 }
