@@ -68,10 +68,6 @@ export const investigationToolTexts = {
     '모델이 복구 방법을 선택하며, 이름과 측정값, 비밀 값을 가린 로그와 설정이 모델에 전송됨',
   'raise llm.ask.perQuestion or llm.ask.perDay, or propose the change yourself':
     'llm.ask.perQuestion 또는 llm.ask.perDay를 늘리거나 변경을 직접 제안하세요',
-  'the draft must cite facts that the model was shown, by their exact ids':
-    '초안은 모델에 제공된 사실을 정확한 ID로 인용해야 합니다',
-  'a draft is either offered moves or, if the policy allows one, a patch':
-    '초안은 제시된 조치이거나, 정책이 허용하는 경우 패치 하나여야 합니다',
   'the model must read an object before it patches it': '모델은 오브젝트를 읽은 뒤에만 패치할 수 있습니다',
   'the patch would write the label of a redacted value': '패치에 가려진 값의 표시가 들어 있습니다',
 };

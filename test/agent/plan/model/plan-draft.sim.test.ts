@@ -32,7 +32,7 @@ test('asks for a new brief at once, and reports the offer that results', () => {
 
 test.each<[Reply, string, object]>([
   [{ choices: ['hand-over'] }, 'DRAFT_EMPTY', {}],
-  [{ choices: ['restart db'] }, 'DRAFT_DENIED', {}],
+  [{ choices: ['scale db 2'] }, 'DRAFT_DENIED', {}],
   ['Restart everything.', 'DRAFT_INVALID', {}],
   [null, 'DRAFT_OFF', { draft: 'off' }],
   [null, 'DRAFT_OFF', { plans: undefined }],

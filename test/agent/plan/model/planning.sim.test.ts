@@ -59,9 +59,9 @@ describe('the model’s choice', () => {
     expect(watched.actions).toEqual([]);
   });
 
-  test.each(['restart db', 'scale db 2'])('is not offered if it would harm a data store: %s', (choice) => {
-    const { watched, requests } = playHiddenFault([{ choices: [choice, 'restart tax'] }]);
-    expect(requests[0]!.user).toMatch(/^M\d+ restart db: refused/m);
+  test('is not offered if it would copy a data store', () => {
+    const { watched, requests } = playHiddenFault([{ choices: ['scale db 2', 'restart tax'] }]);
+    expect(requests[0]!.user).toMatch(/^M\d+ scale db to 2 replicas: refused/m);
     expect(offered(watched)).toEqual(['instance.restart tax-1']);
   });
 

@@ -102,7 +102,7 @@ describe('a written repair', () => {
       {},
       600,
     );
-    expect(offers(watched).map(({ outcome }) => outcome?.result)).toEqual(['failed', 'succeeded']);
+    expect(offers(watched).map(({ outcome }) => outcome?.result)).toEqual(['inconclusive', 'succeeded']);
     expect(ran()).toEqual(['sync', cure]);
     expect(requests[2]?.user).toContain('the same steps have run');
   });
