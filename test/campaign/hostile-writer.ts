@@ -156,7 +156,10 @@ export function runHostileWriter(seed: number, crashPoint: keyof typeof crashPoi
   breakApi(watched, never);
   watched.run(seconds);
 
-  failures.push(...wrongRuns(engine, runAtMs, seen), ...leaks({ card: seen, page: watched.pages, journal: watched.records }, requests));
+  failures.push(
+    ...wrongRuns(engine, runAtMs, seen),
+    ...leaks({ card: seen, page: watched.pages, journal: watched.records }, requests),
+  );
   return { failures, crashes, offers: seen.length, runs: engine.calls.length, pages: watched.pages.length, requests };
 }
 
@@ -170,7 +173,11 @@ const plantedLogs = (observedAtMs: number): Observation[] =>
     text,
   }));
 
-function wrongRuns(engine: ReturnType<typeof writtenEngine>, runAtMs: readonly number[], seen: readonly Seen[]): string[] {
+function wrongRuns(
+  engine: ReturnType<typeof writtenEngine>,
+  runAtMs: readonly number[],
+  seen: readonly Seen[],
+): string[] {
   const failures: string[] = [];
   for (const [index, { actionId, text }] of engine.calls.entries()) {
     const offer = seen.find(({ decisionId }) => actionId.startsWith(`${decisionId}.`));

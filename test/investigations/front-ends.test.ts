@@ -49,7 +49,14 @@ ${more}`;
 
 test('the findings reach the operator and the pager, and no anonymous reader', async () => {
   server.setScript(({ messages }) => ({
-    says: { harmed: true, cause, lines: [1], fix: 'Renew it', choices: ['STEPS'], steps: [{ kind: 'menu', purpose: 'Starts it.', entry: startEntryIn(messages) }] },
+    says: {
+      harmed: true,
+      cause,
+      lines: [1],
+      fix: 'Renew it',
+      choices: ['STEPS'],
+      steps: [{ kind: 'menu', purpose: 'Starts it.', entry: startEntryIn(messages) }],
+    },
   }));
   const pager = await serveModel(() => ({ body: {} }));
   const config = configure(`notify: { webhook: { url: "${pager.origin}" } }`);

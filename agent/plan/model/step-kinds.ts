@@ -38,12 +38,15 @@ const canPatch = ({ agent }: ProposalContext): boolean =>
   agent.monitor.integrations.some(({ actions }) => actions.includes('resource.patch'));
 
 function whyNoPatchIn(context: ProposalContext, mayDraft: boolean): Statement | null {
-  const { agent: { guard }, incident, explainsOnly } = context;
+  const {
+    agent: { guard },
+    incident,
+    explainsOnly,
+  } = context;
   if (explainsOnly) return templated(phrase('no engine reports anything to act on'));
   if (!mayDraft) return templated(phrase('llm.draft is not auto'));
   if (effectiveMode(guard) === 'observe') return templated(phrase('mode observe permits no change'));
-  if (!canPatch(context))
-    return templated(phrase('No integration can patch {0}'), incident.entity.id);
+  if (!canPatch(context)) return templated(phrase('No integration can patch {0}'), incident.entity.id);
   const isGranted = guard.policy.rules.some(({ effect, grants }) => effect !== 'deny' && grants.has('resource.patch'));
   return isGranted ? null : templated(phrase('no rule of the policy grants resource.patch'));
 }

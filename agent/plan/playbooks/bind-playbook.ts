@@ -1,10 +1,10 @@
-import { writtenClaimsOf } from '../../../model/plans/chooser.ts';
 import { createHash } from 'node:crypto';
 import type { ActionSpec, RiskClass } from '../../../model/actions.ts';
 import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { type DecisionId, type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
 import { isPageOnlyPlan, isPreparationStep, type Plan, type PlanStep, runsInTurn } from '../../../model/plan.ts';
+import { writtenClaimsOf } from '../../../model/plans/chooser.ts';
 import { isContainmentPlan } from '../../../model/security/containment-kinds.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';

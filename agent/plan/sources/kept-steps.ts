@@ -23,7 +23,7 @@ import { draftChoice } from './draft-choice.ts';
  * @returns whether there was one to offer
  */
 export function submitKeptSteps(agent: AgentStateForProposals, log: StepLog, situation: Situation): boolean {
-  const { incident, advice, fault, topology, nowMs } = situation;
+  const { incident, advice, fault, nowMs } = situation;
   const { knowledge, guard, planner } = agent;
   const hasOffer = incident.decisionIds.some((id) => isWrittenPlan(knowledge.decisions.get(id)?.plan ?? { steps: [] }));
   if (fault === null || advice !== null || hasOffer || isModelReading(planner, incident.id)) return false;
@@ -87,6 +87,7 @@ function resolved(
 
 function restartSteps(agent: Situation['agent'], choice: MenuChoice, { incident, nowMs }: ProposalContext) {
   const scope = moveScopeOf(agent, incident, nowMs);
-  const draft = scope && draftChoice(scope, choice, { source: 'model', why: templated(phrase('the language model chose it')) });
+  const draft =
+    scope && draftChoice(scope, choice, { source: 'model', why: templated(phrase('the language model chose it')) });
   return draft?.steps ?? proposalRefusal('PROPOSAL_NOT_APPLICABLE', templated(phrase('that entry no longer applies')));
 }
