@@ -92,7 +92,7 @@ describe('a written repair', () => {
       writes(command(cure)),
     ]);
     expect(ran()).toEqual(['unlock', cure]);
-    expect(requests[1]?.user).toMatch(/Result: FAILED.*\| sh: unlock: not found.*sync\nIt was not run/s);
+    expect(requests[1]?.user).toMatch(/Result: ERROR.*\| sh: unlock: not found.*sync\nIt was not run/s);
     expect(requests[1]!.atMs - offers(watched)[0]!.outcome!.atMs).toBeLessThanOrEqual(9_000);
   });
 
