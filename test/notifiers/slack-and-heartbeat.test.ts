@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { startHeartbeat } from '../../notifiers/heartbeat.ts';
 import { slackNotifier } from '../../notifiers/slack-notifier.ts';
-import { botToken, channel, FakeSlack } from '../fixtures/slack/fake-slack.ts';
+import { botToken, channel, type FakeMessage, FakeSlack } from '../fixtures/slack/fake-slack.ts';
 
 const ends: (() => unknown)[] = [];
 afterEach(async () => {
@@ -139,4 +139,17 @@ test('the heartbeat is sent at its interval, pauses while the agent is unhealthy
     ends.push(startHeartbeat({ ...shared, url: 'http://127.0.0.1:9/', beat: () => ({}), onProblem: resolve }));
   });
   expect(problem).toContain('heartbeat');
+});
+
+test('a page with a command of the model is sent as literal text, and its notification has none of it', async () => {
+  const fake = await slack();
+  const notifier = slackNotifier({ slackApiUrl: fake.url, botTokenFile: tokenFile(botToken), channel });
+  const text = 'Step 1 of 1\n| rm /tmp/*.lock /run/*.pid';
+  const to = [{ group: 'oncall', slackGroup: 'S0ONCALL' }];
+  await new Promise((done) => notifier.notify({ ...note, text, to }, done));
+  const [{ blocks, text: fallback }] = fake.messages as [FakeMessage];
+  expect(JSON.stringify(blocks)).toContain(
+    JSON.stringify({ type: 'rich_text_preformatted', elements: [{ type: 'text', text }] }),
+  );
+  expect(fallback).not.toContain('.lock');
 });
