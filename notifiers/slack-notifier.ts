@@ -72,7 +72,7 @@ async function post(options: SlackNotifierOptions, note: NotificationMessage): P
     body: new URLSearchParams({
       channel,
       text: mentions.join('') + escaped(message),
-      ...(exactLinesOf(note.text).length > 0 && { blocks: literalBlocks(note, mentions.join(''), heading) }),
+      ...(exactLinesOf(note.text).length > 0 && { blocks: literalBlocks(note, heading) }),
       unfurl_links: 'false',
       unfurl_media: 'false',
     }),
@@ -90,16 +90,23 @@ async function post(options: SlackNotifierOptions, note: NotificationMessage): P
 const blocksLengthMax = 10_000;
 
 /** Slack reads `*`, `_` and backticks in a message's text as markup, so a page with a command is sent as a literal block. */
-function literalBlocks(note: NotificationMessage, mentions: string, heading: string): string {
+function literalBlocks(note: NotificationMessage, heading: string): string {
+  const mentions = (note.to ?? []).flatMap(({ slackGroup }) =>
+    slackGroup ? { type: 'usergroup', usergroup_id: slackGroup } : [],
+  );
   const render = ({ text }: PlainMessage) =>
     JSON.stringify([
-      ...(mentions === '' ? [] : [{ type: 'section', text: { type: 'mrkdwn', text: mentions } }]),
       {
         type: 'rich_text',
         elements: [
-          { type: 'rich_text_section', elements: [{ type: 'text', text: heading, style: { bold: true } }] },
+          {
+            type: 'rich_text_section',
+            elements: [...mentions, { type: 'text', text: heading, style: { bold: true } }],
+          },
           { type: 'rich_text_preformatted', elements: [{ type: 'text', text }] },
-          ...(note.link ? [{ type: 'rich_text_section', elements: [{ type: 'link', url: note.link }] }] : []),
+          ...(note.link
+            ? [{ type: 'rich_text_section', elements: [{ type: 'link', url: note.link, text: note.link }] }]
+            : []),
         ],
       },
     ]);

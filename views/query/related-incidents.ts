@@ -8,7 +8,7 @@ import { causeTraits, type Incident, isHighSeverity } from '../../model/incident
 import type { ToolFact } from '../../model/investigation/investigation.ts';
 import { investigatorTexts as words } from '../../model/messages/en/answers.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import { formatAction } from '../../model/text.ts';
 import { dayMs } from '../../model/time.ts';
 import { decisionState } from '../decision.ts';
@@ -52,8 +52,7 @@ export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory
 
 /** A fault that costs no SLO time if it is left alone does not explain a late queue. */
 function isRehearsedAsCostless(knowledge: Knowledge, incident: Incident): boolean {
-  const rehearsal = incidentDecisions(knowledge, incident).findLast(({ plan }) => !isPageOnlyPlan(plan))?.plan
-    .rehearsal;
+  const rehearsal = incidentDecisions(knowledge, incident).findLast(({ plan }) => isAttempt(plan))?.plan.rehearsal;
   return rehearsal?.status === 'rehearsed' && rehearsal.doNothing[1] === 0;
 }
 
@@ -89,7 +88,7 @@ export function similarIncidentsTool(
   return similarIncidents(knowledge, to).map(({ incident, alike }) => {
     const { id, entity, openedAtMs, resolvedAtMs } = incident;
     const byAgent = incidentDecisions(knowledge, incident)
-      .filter(({ actions, plan }) => actions.size > 0 && !isPageOnlyPlan(plan))
+      .filter(({ actions, plan }) => actions.size > 0 && isAttempt(plan))
       .map(
         (one) =>
           `${one.plan.steps.map(({ action }) => words.done(action)).join(', ')} (${words.term(decisionState(one))})`,

@@ -4,7 +4,7 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t, term } from '../../model/messages/language.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import { durationText } from '../../model/text.ts';
 import { appendIncidentResolution } from '../incident.ts';
 import { outcomeLabel } from '../outcome-reason.ts';
@@ -49,7 +49,7 @@ function lineOf(knowledge: Knowledge, root: Incident, all: readonly Incident[], 
   const lasted = durationText((resolvedAtMs ?? nowMs) - startMs);
   const last = root.decisionIds
     .flatMap((id) => knowledge.decisions.get(id) ?? [])
-    .findLast(({ plan, actions }) => actions.size > 0 && plan.kind !== 'give-back' && !isPageOnlyPlan(plan));
+    .findLast(({ plan, actions }) => actions.size > 0 && plan.kind !== 'give-back' && isAttempt(plan));
   return {
     incidentIds: [...new Set([root, ...all].map(({ id }) => id))],
     openedAtMs,

@@ -6,7 +6,7 @@ import type { Incident } from '../../model/incident.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { currentLocale, phrase, t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { isPageOnlyPlan } from '../../model/plan.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import { countedText, durationText, formatTimeOfDay, timeZone } from '../../model/text.ts';
 import { timeTicks } from '../html/axis.ts';
 import { type Html, html } from '../html/html.ts';
@@ -43,9 +43,7 @@ const draftHeading = () => t`First draft, by a language model`;
 export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   const { knowledge, incident, clusterId, nowMs, draft } = input;
   const { id, resolvedAtMs } = incident;
-  const ran = incidentDecisions(knowledge, incident).filter(
-    ({ actions, plan }) => actions.size > 0 && !isPageOnlyPlan(plan),
-  );
+  const ran = incidentDecisions(knowledge, incident).filter(({ actions, plan }) => actions.size > 0 && isAttempt(plan));
   const recurrences = similarIncidents(knowledge, incident).filter(
     ({ alike }) => alike.includes('cause') && alike.includes('place'),
   );

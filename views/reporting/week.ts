@@ -3,7 +3,8 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { isPageOnlyPlan, isPatchPlan } from '../../model/plan.ts';
+import { isPatchPlan } from '../../model/plan.ts';
+import { isAttempt } from '../../model/plans/written-steps.ts';
 import { countedText, durationText, timeZone } from '../../model/text.ts';
 import { weekMs } from '../../model/time.ts';
 import { alertHygiene } from '../alert-hygiene.ts';
@@ -79,7 +80,7 @@ function weekUntil(knowledge: Knowledge, untilMs: number) {
         outcome?.result === 'succeeded' &&
         outcome.verifiedBy !== 'readiness' &&
         outcome.atMs <= untilMs &&
-        !isPageOnlyPlan(plan),
+        isAttempt(plan),
     );
   const durationMs = incidents.reduce(
     (sum, one) => sum + Math.min(one.resolvedAtMs ?? untilMs, untilMs) - one.openedAtMs,
