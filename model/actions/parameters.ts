@@ -5,7 +5,7 @@
 
 import type { PreparedPatch } from '../patches/prepared-patch.ts';
 import { type PackageChange, packageChangesMax } from '../patching/patch.ts';
-import type { PreparedCommand, PreparedSetting } from '../plans/written-repair.ts';
+import type { PreparedCommand, PreparedSetting } from '../plans/prepared-steps.ts';
 import { addressesPerActionMax } from '../security/containment-kinds.ts';
 
 export type ActionParameter = { readonly nullable?: true; readonly optional?: true } & (

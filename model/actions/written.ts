@@ -1,5 +1,5 @@
 import { phrase, t } from '../messages/language.ts';
-import type { PreparedCommand, PreparedSetting } from '../plans/written-repair.ts';
+import type { PreparedCommand, PreparedSetting } from '../plans/prepared-steps.ts';
 import { restarted } from './effects.ts';
 import { actionUndoneBy, actionWithoutUndo, defineAction } from './entry.ts';
 import { rolloutImpact } from './impact.ts';
