@@ -79,8 +79,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
 
   const open = callOpener(options, docker);
   const recovery = new ReplacementRecovery(docker, options.label);
-  const longCalls = new LongCalls();
-  const commands = new CommandCalls();
+  const [longCalls, commands] = [new LongCalls(), new CommandCalls()];
   const temporaries = new TemporaryContainers(docker, options.label);
 
   const execute = async (call: ActionCall, preflight?: Preflight): Promise<EngineActionResponse> => {
@@ -131,7 +130,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     actions,
     apply(call, done) {
       const run = () => execute(call);
-      void (call.spec.name === 'command.run' ? commands.apply(call, run) : once.run(call.actionId, run)).then(done);
+      void (call.spec.name === 'command.run' ? commands.send(call, run) : once.run(call.actionId, run)).then(done);
     },
     previewWritten: writtenPreviewer(options, docker),
     preflight: preflightOf(execute),

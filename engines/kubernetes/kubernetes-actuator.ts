@@ -102,7 +102,7 @@ export function kubernetesActuator(options: KubernetesActuatorOptions): Actuator
     actions: new Set(kubernetesActions),
     apply(call, done) {
       const run = () => apply(call);
-      void (call.spec.name === 'command.run' ? commands.apply(call, run) : once.run(call.actionId, run)).then(done);
+      void (call.spec.name === 'command.run' ? commands.send(call, run) : once.run(call.actionId, run)).then(done);
     },
     preflight: preflightOf(apply),
     readBack: (call, intendedAtMs, done) => void readBack(call, intendedAtMs).then(done),

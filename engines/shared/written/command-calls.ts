@@ -43,7 +43,7 @@ const inProgress = { status: 'unknown', detail: 'the command is still running', 
 export class CommandCalls {
   readonly #once = actionDeduplicator();
 
-  apply({ actionId, timeoutMs }: ActionCall, run: () => Promise<EngineActionResponse>): Promise<EngineActionResponse> {
+  send({ actionId, timeoutMs }: ActionCall, run: () => Promise<EngineActionResponse>): Promise<EngineActionResponse> {
     const { promise, resolve } = Promise.withResolvers<EngineActionResponse>();
     const timer = setTimeout(resolve, timeoutMs, inProgress);
     void this.#once
@@ -54,6 +54,6 @@ export class CommandCalls {
   }
 
   readBack(call: ActionCall): Promise<EngineActionResponse> {
-    return this.apply(call, async () => unknownActionResponse('the agent stopped before the result arrived'));
+    return this.send(call, async () => unknownActionResponse('the agent stopped before the result arrived'));
   }
 }

@@ -24,8 +24,7 @@ export const writtenStepTexts = {
     '레플리카마다 {0} 값이 달라 한 번의 되돌리기로 복원할 수 없습니다',
   'No image of the application has sh, which is needed to write a file of {0}':
     '{0}의 파일을 쓰려면 sh가 필요하지만 애플리케이션의 어떤 이미지에도 없습니다',
-  'permissions for written repairs':
-    '작성된 복구를 위한 권한',
+  'permissions for written repairs': '작성된 복구를 위한 권한',
   'On Kubernetes a command runs as the user of its container. Name no user':
     'Kubernetes에서는 명령이 컨테이너의 사용자로 실행됩니다. 사용자를 지정하지 마세요',
   '{0} is not mounted from a ConfigMap in the container {1}. Use a command for a file in a volume':
@@ -36,8 +35,7 @@ export const writtenStepTexts = {
     '{0}이(가) 이 설정을 생성하므로 변경을 되돌릴 것입니다. 사람이 그 리소스를 변경해야 합니다',
   '{0} is a system namespace or that of the agent. A person must repair what runs there':
     '{0}은(는) 시스템 네임스페이스이거나 에이전트의 네임스페이스입니다. 그곳은 사람이 복구해야 합니다',
-  '{0} has no such container. Name one of these: {1}':
-    '{0}에 그런 컨테이너가 없습니다. 다음 중 하나를 지정하세요: {1}',
+  '{0} has no such container. Name one of these: {1}': '{0}에 그런 컨테이너가 없습니다. 다음 중 하나를 지정하세요: {1}',
   'The path of a file must be absolute, as the container sees it, and hold only visible characters':
     '파일 경로는 컨테이너에서 보이는 절대 경로여야 하며 보이는 문자만 포함해야 합니다',
   '{0} may hold credentials, so it is neither read nor edited. A person must change it':
@@ -50,16 +48,13 @@ export const writtenStepTexts = {
     '바꿀 텍스트가 {0}에 두 번 이상 나옵니다. 이웃한 줄을 포함하세요',
   'The edit of {0} touches a secret or an IP address, which a diff cannot show. Leave that part alone':
     '{0}의 편집이 diff에 표시할 수 없는 비밀 값이나 IP 주소를 건드립니다. 그 부분은 그대로 두세요',
-  '{0} does not exist now. Choose another target':
-    '{0}이(가) 지금은 없습니다. 다른 대상을 선택하세요',
+  '{0} does not exist now. Choose another target': '{0}이(가) 지금은 없습니다. 다른 대상을 선택하세요',
   '{0} can control the host or the agent ({1}). A person must repair it':
     '{0}은(는) 호스트나 에이전트를 제어할 수 있습니다({1}). 사람이 복구해야 합니다',
   'The image of {0} has no sh, so no command can run in it. Use another container, or a setting':
     '{0}의 이미지에 sh가 없어 명령을 실행할 수 없습니다. 다른 컨테이너나 설정을 사용하세요',
-  'The step could not be checked: {0}. Try again':
-    '단계를 확인할 수 없습니다: {0}. 다시 시도하세요',
-  'The setting already has this value. Look for another cause':
-    '설정이 이미 이 값입니다. 다른 원인을 찾으세요',
+  'The step could not be checked: {0}. Try again': '단계를 확인할 수 없습니다: {0}. 다시 시도하세요',
+  'The setting already has this value. Look for another cause': '설정이 이미 이 값입니다. 다른 원인을 찾으세요',
   'The diff is too long: at most {0} lines of {1} characters may change. Change less at once':
     'diff가 너무 깁니다. {1}자 이하의 줄을 최대 {0}줄까지 바꿀 수 있습니다. 한 번에 더 적게 바꾸세요',
   'The name of a variable may hold only letters, digits, dots, dashes and underscores':
