@@ -27,14 +27,24 @@ export interface Cure {
 
 export const hasDroppedWork = ({ outcome }: Decision): boolean => outcome !== null && 'dropped' in outcome;
 
+const groupedDecisions = new WeakMap<Knowledge, { changes: number; byIncident: Map<IncidentId, Decision[]> }>();
+
+/** All decisions for an incident and those merged into it, the oldest first. Its `decisionIds` name only those that have led it. */
+export function decisionsFor(knowledge: Knowledge, id: IncidentId): Decision[] {
+  const { changes, decisions, incidents } = knowledge;
+  if (groupedDecisions.get(knowledge)?.changes !== changes)
+    groupedDecisions.set(knowledge, { changes, byIncident: Map.groupBy(decisions.values(), ({ plan }) => plan.incidentId) });
+  const { byIncident } = groupedDecisions.get(knowledge)!;
+  return [id, ...(incidents.get(id)?.mergedIds ?? [])]
+    .flatMap((one) => byIncident.get(one) ?? [])
+    .sort((a, b) => a.plan.atMs - b.plan.atMs);
+}
+
 /** The last decision that acted for an incident, if it ran to its end, stayed in force, and the fault has ended since. */
-export function endingDecisionOf({ incidents, decisions }: Knowledge, id: IncidentId): Decision | null {
-  const incident = incidents.get(id);
-  const last = [id, ...(incident?.mergedIds ?? [])]
-    .flatMap((one) => incidents.get(one)?.decisionIds ?? [])
-    .flatMap((decisionId) => decisions.get(decisionId) ?? [])
+export function endingDecisionOf(knowledge: Knowledge, id: IncidentId): Decision | null {
+  const incident = knowledge.incidents.get(id);
+  const last = decisionsFor(knowledge, id)
     .filter(({ plan, actions }) => actions.size > 0 && !isPageOnlyPlan(plan) && !isReadingPlan(plan))
-    .sort((a, b) => a.plan.atMs - b.plan.atMs)
     .at(-1);
   if (last?.outcome?.undone !== 'not-needed') return null;
   // A written repair is wanted most when its fault returns soon. A restart that brought only relief is not.

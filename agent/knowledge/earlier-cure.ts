@@ -6,7 +6,7 @@ import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../model/statement.ts';
-import { type Cure, cureOf, curesBefore, stepTextsOf, writtenCauseOf } from './cures.ts';
+import { type Cure, cureOf, curesBefore, decisionsFor, stepTextsOf, writtenCauseOf } from './cures.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { adviceOf } from './model-advice.ts';
 
@@ -17,8 +17,8 @@ const sharedWordsMin = 0.3;
 
 /** The earlier incident that this one repeats, with its cure. */
 export function earlierCureOf(knowledge: Knowledge, incident: Incident): Cure | null {
-  const offer = incident.decisionIds
-    .flatMap((id) => knowledge.decisions.get(id)?.plan ?? [])
+  const offer = decisionsFor(knowledge, incident.id)
+    .map(({ plan }) => plan)
     .findLast((plan) => !isPageOnlyPlan(plan) && !isReadingPlan(plan));
   const origin = offer && originOf(knowledge, offer);
   if (origin !== undefined && origin !== incident.id) return cureOf(knowledge, origin);

@@ -5,6 +5,7 @@ import type { MenuChoice } from '../../../model/plans/brief.ts';
 import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { templated } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { decisionsFor } from '../../knowledge/cures.ts';
 import { resembles } from '../../knowledge/earlier-cure.ts';
 import type { StepLog } from '../../step-log.ts';
 import type { ResolvedStep } from '../model/resolve-steps.ts';
@@ -25,7 +26,7 @@ import { draftChoice } from './draft-choice.ts';
 export function submitKeptSteps(agent: AgentStateForProposals, log: StepLog, situation: Situation): boolean {
   const { incident, advice, fault, nowMs } = situation;
   const { knowledge, guard, planner } = agent;
-  const hasOffer = incident.decisionIds.some((id) => isWrittenPlan(knowledge.decisions.get(id)?.plan ?? { steps: [] }));
+  const hasOffer = decisionsFor(knowledge, incident.id).some(({ plan }) => isWrittenPlan(plan));
   if (fault === null || advice !== null || hasOffer || isModelReading(planner, incident.id)) return false;
   for (const { repair } of (guard.policy.customActions ?? []).toReversed()) {
     if (!repair?.steps || !repair.keptFrom || fitsMenu(repair.steps)) continue;

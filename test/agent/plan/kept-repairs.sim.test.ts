@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { decisionsFor } from '../../../agent/knowledge/cures.ts';
 import { earlierCureOf } from '../../../agent/knowledge/earlier-cure.ts';
 import { autonomousPreset } from '../../../agent/policy/presets.ts';
 import { declaredActionsOf } from '../../../config/commands/declared-actions.ts';
@@ -77,8 +78,7 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
   const { knowledge } = world.watched.shell.agent;
   const latest = () => [...knowledge.incidents.values()].at(-1)!;
   const offers = () =>
-    latest()
-      .decisionIds.map((id) => knowledge.decisions.get(id)!)
+    decisionsFor(knowledge, latest().id)
       .filter(({ approval }) => approval);
   return { world, requests, lockFor, latest, offers, knowledge, actions: world.watched.actions };
 }
