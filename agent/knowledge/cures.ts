@@ -33,7 +33,10 @@ const groupedDecisions = new WeakMap<Knowledge, { changes: number; byIncident: M
 export function decisionsFor(knowledge: Knowledge, id: IncidentId): Decision[] {
   const { changes, decisions, incidents } = knowledge;
   if (groupedDecisions.get(knowledge)?.changes !== changes)
-    groupedDecisions.set(knowledge, { changes, byIncident: Map.groupBy(decisions.values(), ({ plan }) => plan.incidentId) });
+    groupedDecisions.set(knowledge, {
+      changes,
+      byIncident: Map.groupBy(decisions.values(), ({ plan }) => plan.incidentId),
+    });
   const { byIncident } = groupedDecisions.get(knowledge)!;
   return [id, ...(incidents.get(id)?.mergedIds ?? [])]
     .flatMap((one) => byIncident.get(one) ?? [])

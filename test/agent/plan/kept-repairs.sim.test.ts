@@ -77,9 +77,7 @@ function afterKeeping(steps: readonly RepairStep[], replies: Reply[] | null, ref
   isArmed = true;
   const { knowledge } = world.watched.shell.agent;
   const latest = () => [...knowledge.incidents.values()].at(-1)!;
-  const offers = () =>
-    decisionsFor(knowledge, latest().id)
-      .filter(({ approval }) => approval);
+  const offers = () => decisionsFor(knowledge, latest().id).filter(({ approval }) => approval);
   return { world, requests, lockFor, latest, offers, knowledge, actions: world.watched.actions };
 }
 
