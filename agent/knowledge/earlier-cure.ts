@@ -2,7 +2,6 @@ import { isCustomAction } from '../../model/actions.ts';
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../model/statement.ts';
@@ -39,7 +38,8 @@ function originOf({ decisions }: Knowledge, { steps, move, proposal }: Plan): In
 }
 
 function wordsOf({ cause, steps }: Pick<Cure, 'cause' | 'steps'>): Set<string> {
-  const text = [cause === null ? '' : renderStatement(cause), ...steps].join(' ');
+  // The agent's own title for a fault is the same for many faults, so only a model's or an owner's words count.
+  const text = [typeof cause === 'object' && cause?.code === 'quoted' ? cause.values.text : '', ...steps].join(' ');
   return new Set(text.toLowerCase().match(/\p{L}{4,}/gu));
 }
 

@@ -1,6 +1,5 @@
 import type { IncidentId } from '../entity.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
-import { parameterMark } from './custom-action.ts';
 
 /* The steps of a repair in `commands.yaml` that does more than run one command. */
 
@@ -50,7 +49,7 @@ export const stepActionName = (repairName: string, index: number): string =>
 export function scriptOf({ exec }: Pick<CommandStep, 'exec'>): string {
   const [program, flag, script] = exec;
   if (exec.length === 3 && program === 'sh' && flag === '-c' && typeof script === 'string') return script;
-  return exec.map((word) => (typeof word === 'string' ? shellQuote(word) : parameterMark(word.param))).join(' ');
+  return exec.map((word) => (typeof word === 'string' ? shellQuote(word) : `{${word.param}}`)).join(' ');
 }
 
 /** A step whole and on one line. It is in English, because a model reads it too. */
