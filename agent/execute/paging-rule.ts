@@ -23,7 +23,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
-import { isModelReading, isModelWriting, type Planner } from '../plan/planner-state.ts';
+import { isModelReading, type Planner } from '../plan/planner-state.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
@@ -34,7 +34,7 @@ export const unhandledMsMax = 50 * secondMs;
 const handOverMs = 20 * secondMs;
 /** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
 const planningMs = 3 * secondMs;
-/** Until this long after harm began, its page waits for a model that may still choose a trial, or write a repair. */
+/** Until this long after harm began, its page waits for a model that may still choose a trial. */
 const modelMayChooseMs = 150 * secondMs;
 /** How long an approved repair may run before its approver is paged again. */
 const approvedRepairMsMax = 5 * minuteMs;
@@ -63,7 +63,7 @@ interface PagingClocks {
  * 2. Harm pages after 90 s. A model that may choose a trial can put that off to 150 s, and an unattended trial to 5 min.
  *    An agent that repairs on proof pages at once if the guard has seen a danger in its repair, which waiting does not remove.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
- * 4. A written repair pages at once, since only a person can run it. Rules 2 and 3 wait up to 150 s for a model that is writing one.
+ * 4. A written repair pages at once, since only a person can run it.
  * 5. Nobody is paged again while a repair that they have approved is being judged.
  */
 export function reasonToPage(
@@ -84,8 +84,6 @@ export function reasonToPage(
   const decision = lastDecision(scope.knowledge, incident);
   if (awaitsPersonForWritten(scope.knowledge, incident) && !isTrialAwaited())
     return harmSinceMs === null ? 'unhandled' : 'harm';
-  if (isModelWriting(scope.planner, incident.id) && nowMs - (harmSinceMs ?? incident.openedAtMs) < modelMayChooseMs)
-    return null;
   const isBeingPlanned = () =>
     !decision?.verdict &&
     (Math.abs(nowMs - incident.openedAtMs) < planningMs || mayChooseTrial(scope, incident, harmSinceMs ?? 0, nowMs));

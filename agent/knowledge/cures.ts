@@ -3,7 +3,7 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { summaryOfRepair } from '../../model/plans/moves.ts';
-import { isReadingPlan, isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
+import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import type { ControlRecord } from '../../model/record.ts';
 import { type Statement, verbatimStatement } from '../../model/statement.ts';
 import { formatAction } from '../../model/text.ts';
@@ -92,7 +92,7 @@ export function writtenCauseOf({ proposal }: Plan): Statement | null {
 
 export const stepTextsOf = ({ steps }: Plan): string[] =>
   steps.map(({ action }) => {
-    const step = isWrittenAction(action.name) && repairStepOf(action);
+    const step = repairStepOf(action);
     return step ? stepText(step) : formatAction(action);
   });
 

@@ -172,12 +172,6 @@ export function isModelReading({ byIncident }: Pick<Planner, 'byIncident'>, inci
   return byIncident.get(askedId)?.turns.current?.holdsRules === true;
 }
 
-/** Whether a repair that the model writes may be on offer soon, for an incident or for the one that is answered for it. */
-export function isModelWriting({ byIncident }: Pick<Planner, 'byIncident'>, incidentId: IncidentId): boolean {
-  const askedId = byIncident.get(incidentId)?.turns.ledBy ?? incidentId;
-  return byIncident.get(askedId)?.turns.isWriting === true;
-}
-
 /** Whether the planner's own decision for an incident awaits approval, is approved or runs. */
 export function hasOffer(
   { knowledge, planner }: { readonly knowledge: Knowledge; readonly planner: Planner },

@@ -43,23 +43,13 @@ const minorAlertAgeMsMin = 2 * minuteMs;
  * application, one is asked about for all.
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  const { advice: options } = agent.options;
-  if (!options?.plans) return;
+  if (!agent.options.advice?.plans) return;
   const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
   for (const [group, incidents] of groups) {
     const leader = group === null ? undefined : leaderOf(agent, incidents);
     for (const incident of incidents.filter((one) => one !== leader))
-      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, {
-        current: null,
-        ledBy: leader?.id ?? null,
-        isWriting: false,
-      });
-    if (leader === undefined) continue;
-    advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
-    const { turns } = incidentPlanningOf(agent.planner, leader.id);
-    const mayWrite = options.writesRepairs === true && options.draft === 'auto';
-    turns.isWriting =
-      mayWrite && (turns.current?.holdsRules === true || (turns.isWriting && isAnswering(agent, leader)));
+      Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
+    if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
   }
 }
 

@@ -18,8 +18,6 @@ export interface ModelTurns {
   sentAtMs: readonly number[];
   /** The other incident of the same application for which the model is asked. */
   ledBy: IncidentId | null;
-  /** The model may write a repair, and is about to be asked, is answering, or has its steps checked. */
-  isWriting: boolean;
 }
 
 export const createModelTurns = (): ModelTurns => ({
@@ -27,5 +25,4 @@ export const createModelTurns = (): ModelTurns => ({
   briefed: new Set(),
   sentAtMs: [],
   ledBy: null,
-  isWriting: false,
 });

@@ -30,9 +30,7 @@ export function draftMove(fault: Fault, move: Move, given: MoveBasis): PlanDraft
 
 /** Starts the replicas of a workload that are stopped; null if there are none. */
 export function draftStart(fault: Fault, workloadId: string, basis: MoveBasis): PlanDraft | null {
-  const actions = membersOf(fault, workloadId)
-    .filter(({ state }) => state === 'stopped')
-    .map(restartOfInstance);
+  const actions = startsOf(fault, workloadId);
   const draft = draftOfSteps(fault, 'restart', stepsOfActions(fault, 'start', actions), basis);
   const targets = actions.map(({ target }) => target);
   return draft && { ...draft, ...lastExitsOfStoppedInstances(targets, fault.topology.instances) };
@@ -105,7 +103,10 @@ function stepsOfOwnAction(
   const parts = steps.map((step, index) => {
     if (isCommandStep(step)) return run(declared(stepActionName(name, index)));
     const restarted = idNamed([inventory], 'workload', step.workload) ?? '';
-    return stepsOfActions(fault, `restart-${index + 1}`, restartsOf(fault, { kind: 'restart', workloadId: restarted }));
+    // If the fault has stopped some replicas, those that still run need nothing.
+    const starts = startsOf(fault, restarted);
+    const actions = starts.length > 0 ? starts : restartsOf(fault, { kind: 'restart', workloadId: restarted });
+    return stepsOfActions(fault, `restart-${index + 1}`, actions);
   });
   return parts.some(({ length }) => length === 0) ? [] : parts.flat();
 }
@@ -124,6 +125,11 @@ function stepsOfActions({ topology, facts }: Fault, name: string, actions: reado
     return withRestartDelay(withStopTimeout(step, topology, facts.signals), topology);
   });
 }
+
+const startsOf = (fault: Fault, workloadId: string): ActionSpec[] =>
+  membersOf(fault, workloadId)
+    .filter(({ state }) => state === 'stopped')
+    .map(restartOfInstance);
 
 /** What is stopped or in a crash loop is started by its engine, or by a playbook. */
 function restartsOf(fault: Fault, { workloadId, instanceId }: Extract<Move, { kind: 'restart' }>): ActionSpec[] {

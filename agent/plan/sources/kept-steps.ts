@@ -57,7 +57,7 @@ function resolved(
   if (id === undefined) return null;
   const members = topology.instancesOfWorkload.get(id) ?? [];
   if ('restart' in step) {
-    const action = members.some(({ state }) => state === 'running') ? 'restart' : 'start';
+    const action = members.some(({ state }) => state === 'stopped') ? 'start' : 'restart';
     const choice = { action, target: workloadRef(id), value: null } as const;
     return { kind: 'menu', purpose, choice, draft: (context) => restartSteps(agent, choice, context) };
   }
