@@ -37,7 +37,7 @@ observe@2:
     - id: ask-first
       effect: ask
       why: An operator approves this change.
-      actions: &a4
+      actions:
         - instance.stop
         - instance.drain
         - instance.undrain
@@ -83,6 +83,8 @@ observe@2:
         - storage.enlarge
         - traffic.shed
         - traffic.limit-client
+        - command.run
+        - setting.change
     - id: page
       effect: auto
       why: A page changes nothing in the cluster.
@@ -119,7 +121,54 @@ guarded@2:
     - id: ask-first
       effect: ask
       why: An operator approves this change.
-      actions: *a4
+      actions:
+        - instance.stop
+        - instance.drain
+        - instance.undrain
+        - instance.decommission
+        - workload.pause-rollout
+        - workload.resume-rollout
+        - workload.set-autoscaler
+        - change.revert
+        - resource.patch
+        - node.cordon
+        - node.uncordon
+        - node.drain
+        - node.reboot
+        - node.park
+        - node.unpark
+        - node.fetch-packages
+        - node.patch
+        - node.restart-services
+        - node-group.grow
+        - node-group.remove-node
+        - node-group.park-node
+        - node-group.unpark-node
+        - node-group.set-floor
+        - replica.transfer-leader
+        - replica.rebalance
+        - replica.elect-preferred
+        - replica.raise-throttle
+        - replica.restore-throttle
+        - queue.pause-consumer
+        - queue.resume-consumer
+        - queue.quarantine-message
+        - queue.extend-retention
+        - queue.restore-retention
+        - job.restart
+        - job.restart-tasks
+        - job.stop
+        - job.rescale
+        - job.restore
+        - job.enlarge
+        - job.move
+        - job.kill
+        - storage.reclaim
+        - storage.enlarge
+        - traffic.shed
+        - traffic.limit-client
+        - command.run
+        - setting.change
     - id: page
       effect: auto
       why: A page changes nothing in the cluster.
@@ -131,8 +180,7 @@ autonomous@1:
   modelMoves: true
   limits: *a2
   rules:
-    - &a5
-      id: start-crashed
+    - id: start-crashed
       effect: auto
       evidence: proven
       actions:
@@ -140,8 +188,7 @@ autonomous@1:
         - instance.start
       when: plan.evidence == "crash"
       why: It crashed, and nobody stopped or changed it.
-    - &a6
-      id: restart-hung
+    - id: restart-hung
       effect: auto
       evidence: proven
       actions:
@@ -149,8 +196,7 @@ autonomous@1:
         - workload.restart
       when: plan.evidence == "hang"
       why: It has served, and is measured to make no progress.
-    - &a7
-      id: undo-regression
+    - id: undo-regression
       effect: auto
       evidence: proven
       actions:
@@ -158,8 +204,7 @@ autonomous@1:
         - workload.rollback
       when: plan.evidence == "regression"
       why: It was good before the change, and went bad right after it.
-    - &a8
-      id: add-capacity
+    - id: add-capacity
       effect: auto
       evidence: proven
       actions:
@@ -167,30 +212,71 @@ autonomous@1:
         - workload.set-resources
       when: plan.evidence == "saturation"
       why: What is full gets at most double, and gives it back later.
-    - &a9
-      id: routine
+    - id: routine
       effect: ask
       why: An operator approves this change.
       actions: *a1
       when: plan.evidence == "none" && !target.holdsData && (action.name !=
         "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
         "workload.set-resources" || plan.bytes <= 4294967296.0)
-    - &a10
-      id: beyond-routine
+    - id: beyond-routine
       effect: ask
       why: An operator approves this change.
       actions: *a1
       when: plan.evidence == "none" && !(!target.holdsData && (action.name !=
         "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
         "workload.set-resources" || plan.bytes <= 4294967296.0))
-    - &a11
-      id: ask-first
+    - id: ask-first
       effect: ask
       why: An operator approves this change.
-      actions: *a4
+      actions:
+        - instance.stop
+        - instance.drain
+        - instance.undrain
+        - instance.decommission
+        - workload.pause-rollout
+        - workload.resume-rollout
+        - workload.set-autoscaler
+        - change.revert
+        - resource.patch
+        - node.cordon
+        - node.uncordon
+        - node.drain
+        - node.reboot
+        - node.park
+        - node.unpark
+        - node.fetch-packages
+        - node.patch
+        - node.restart-services
+        - node-group.grow
+        - node-group.remove-node
+        - node-group.park-node
+        - node-group.unpark-node
+        - node-group.set-floor
+        - replica.transfer-leader
+        - replica.rebalance
+        - replica.elect-preferred
+        - replica.raise-throttle
+        - replica.restore-throttle
+        - queue.pause-consumer
+        - queue.resume-consumer
+        - queue.quarantine-message
+        - queue.extend-retention
+        - queue.restore-retention
+        - job.restart
+        - job.restart-tasks
+        - job.stop
+        - job.rescale
+        - job.restore
+        - job.enlarge
+        - job.move
+        - job.kill
+        - storage.reclaim
+        - storage.enlarge
+        - traffic.shed
+        - traffic.limit-client
       when: plan.evidence == "none"
-    - &a12
-      id: page
+    - id: page
       effect: auto
       why: A page changes nothing in the cluster.
       actions:
@@ -212,11 +298,106 @@ autonomous@2:
         - workload.set-resources
       when: plan.evidence == "trial"
       why: Work is harmed, and this action costs little if it is wrong.
-    - *a5
-    - *a6
-    - *a7
-    - *a8
-    - *a9
-    - *a10
-    - *a11
-    - *a12
+    - id: start-crashed
+      effect: auto
+      evidence: proven
+      actions:
+        - instance.restart
+        - instance.start
+      when: plan.evidence == "crash"
+      why: It crashed, and nobody stopped or changed it.
+    - id: restart-hung
+      effect: auto
+      evidence: proven
+      actions:
+        - instance.restart
+        - workload.restart
+      when: plan.evidence == "hang"
+      why: It has served, and is measured to make no progress.
+    - id: undo-regression
+      effect: auto
+      evidence: proven
+      actions:
+        - change.revert
+        - workload.rollback
+      when: plan.evidence == "regression"
+      why: It was good before the change, and went bad right after it.
+    - id: add-capacity
+      effect: auto
+      evidence: proven
+      actions:
+        - workload.scale
+        - workload.set-resources
+      when: plan.evidence == "saturation"
+      why: What is full gets at most double, and gives it back later.
+    - id: routine
+      effect: ask
+      why: An operator approves this change.
+      actions: *a1
+      when: plan.evidence == "none" && !target.holdsData && (action.name !=
+        "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
+        "workload.set-resources" || plan.bytes <= 4294967296.0)
+    - id: beyond-routine
+      effect: ask
+      why: An operator approves this change.
+      actions: *a1
+      when: plan.evidence == "none" && !(!target.holdsData && (action.name !=
+        "workload.scale" || plan.to >= 1 && plan.to <= 20) && (action.name !=
+        "workload.set-resources" || plan.bytes <= 4294967296.0))
+    - id: ask-first
+      effect: ask
+      why: An operator approves this change.
+      actions:
+        - instance.stop
+        - instance.drain
+        - instance.undrain
+        - instance.decommission
+        - workload.pause-rollout
+        - workload.resume-rollout
+        - workload.set-autoscaler
+        - change.revert
+        - resource.patch
+        - node.cordon
+        - node.uncordon
+        - node.drain
+        - node.reboot
+        - node.park
+        - node.unpark
+        - node.fetch-packages
+        - node.patch
+        - node.restart-services
+        - node-group.grow
+        - node-group.remove-node
+        - node-group.park-node
+        - node-group.unpark-node
+        - node-group.set-floor
+        - replica.transfer-leader
+        - replica.rebalance
+        - replica.elect-preferred
+        - replica.raise-throttle
+        - replica.restore-throttle
+        - queue.pause-consumer
+        - queue.resume-consumer
+        - queue.quarantine-message
+        - queue.extend-retention
+        - queue.restore-retention
+        - job.restart
+        - job.restart-tasks
+        - job.stop
+        - job.rescale
+        - job.restore
+        - job.enlarge
+        - job.move
+        - job.kill
+        - storage.reclaim
+        - storage.enlarge
+        - traffic.shed
+        - traffic.limit-client
+        - command.run
+        - setting.change
+      when: plan.evidence == "none"
+    - id: page
+      effect: auto
+      why: A page changes nothing in the cluster.
+      actions:
+        - person.page

@@ -121,6 +121,22 @@
           { group: "", resource: pods/eviction, verbs: [ create ] },
           { group: "", resource: events, verbs: [ create ] }
         ],
+      command.run:
+        [
+          { group: "", resource: pods/exec, verbs: [ get, create ] },
+          { group: "", resource: pods, verbs: [ create, delete, patch ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ],
+      setting.change:
+        [
+          { group: apps, resource: deployments, verbs: [ patch ] },
+          { group: apps, resource: statefulsets, verbs: [ patch ] },
+          { group: apps, resource: daemonsets, verbs: [ patch ] },
+          { group: "", resource: configmaps, verbs: [ patch ] },
+          { group: "", resource: pods, verbs: [ patch ] },
+          { group: "", resource: pods/eviction, verbs: [ create ] },
+          { group: "", resource: events, verbs: [ create ] }
+        ],
       evidence.save-pod: [ { group: "", resource: events, verbs: [ create ] } ],
       instance.isolate:
         [

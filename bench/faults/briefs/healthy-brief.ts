@@ -1,6 +1,7 @@
 import type { AgentState } from '../../../agent/agent-state.ts';
 import { briefForm } from '../../../agent/plan/model/brief-form.ts';
-import { blankIncident } from '../../../agent/plan/proposals/context.ts';
+import { blankIncident, investigationContext } from '../../../agent/plan/proposals/context.ts';
+import { isProposalRefusal } from '../../../agent/plan/proposals/refusal.ts';
 import type { LanguageModelRequest } from '../../../agent/ports.ts';
 import type { Diagnosis, Incident } from '../../../model/incident.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -46,5 +47,7 @@ export function requestForFalseAlarm(agent: AgentState, nowMs: number): Language
     diagnoses: new Map([[incident.id, diagnosis]]),
   };
   const planner = { ...agent.planner, byIncident: new Map() };
-  return briefForm({ ...agent, knowledge: alarmed, planner }, incident, nowMs, false)?.request ?? null;
+  const state = { ...agent, knowledge: alarmed, planner };
+  const context = investigationContext(state, incident.id, nowMs);
+  return isProposalRefusal(context) ? null : (briefForm(state, context, false)?.request ?? null);
 }

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { systemTime } from '../../../daemon/system-clock.ts';
-import type { RecordType } from '../../../model/record.ts';
+import type { AgentRecord } from '../../../model/record.ts';
 import { startRepeatingTask } from '../../../net/repeat.ts';
 import type { AgentProcess } from '../../../test/e2e/fixture/agent.ts';
 import { homeostatIn } from '../../../test/e2e/fixture/approving-owner.ts';
@@ -11,7 +11,7 @@ import { courseOf } from './course.ts';
 import { requestToApprove } from './on-call.ts';
 import { isDecided } from './schedule.ts';
 
-const recordsSince = ({ records }: AgentProcess, fromMs: number, ...types: RecordType[]) =>
+const recordsSince = ({ records }: AgentProcess, fromMs: number, ...types: AgentRecord['type'][]) =>
   types.flatMap((type) => records(type)).filter(({ atMs }) => atMs >= fromMs);
 
 export const attemptsSince = (agent: AgentProcess, fromMs: number) =>

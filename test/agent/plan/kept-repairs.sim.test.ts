@@ -126,7 +126,11 @@ test('with a restart among its steps, it is one offer that asks', () => {
 });
 
 test('its restart starts only the replicas that the fault has stopped, if there are any', () => {
-  const night = afterKeeping([unlock, { workload: 'worker', restart: true }], [{ choices: [kept] }], 'instance.restart');
+  const night = afterKeeping(
+    [unlock, { workload: 'worker', restart: true }],
+    [{ choices: [kept] }],
+    'instance.restart',
+  );
   night.world.stack.set('worker-1', { state: 'stopped' });
   night.lockFor(200);
   const offer = night.offers().find(({ plan }) => plan.steps[0]?.action.name === 'custom.repair-inc-0001');
