@@ -1,5 +1,6 @@
 import { type ActionSpec, isCustomAction } from '../actions.ts';
 import { isPageOnlyPlan, type Plan } from '../plan.ts';
+import type { GuardCheck } from '../verdict.ts';
 
 /** Only an integration's preview can build these actions, so no playbook or proposer may name them. */
 export const isWrittenAction = (name: string | null): boolean => name === 'command.run' || name === 'setting.change';
@@ -26,3 +27,20 @@ export const runsCommand = (action: ActionSpec): boolean => isCustomAction(actio
 /** Whether an action restarts nothing, although its kind may. */
 export const onlyEditsFile = ({ name, params }: ActionSpec): boolean =>
   name === 'setting.change' && params.setting.applies === 'nothing';
+
+const ofPolicyOrEngine: readonly GuardCheck['code'][] = [
+  'GUARD_NO_RULE',
+  'GUARD_RULE_DENY',
+  'GUARD_RULE_DEFECT',
+  'GUARD_MODE',
+  'GUARD_WINDOW',
+  'GUARD_PLATFORM',
+  'GUARD_DOMAIN',
+  'GUARD_NOBODY_TO_ASK',
+  'GUARD_UNSUPPORTED_ACTION',
+  'GUARD_PREFLIGHT',
+];
+
+/** No correction lifts such a denial, and it binds only the agent. So the page shows the commands for a person to run. */
+export const isDeniedByPolicyOrEngine = ({ code }: Pick<GuardCheck, 'code'>): boolean =>
+  ofPolicyOrEngine.includes(code);

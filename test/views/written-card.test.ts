@@ -125,6 +125,7 @@ describe('a page', () => {
   test.each([
     ['GUARD_NO_RULE', true],
     ['GUARD_UNSUPPORTED_ACTION', true],
+    ['GUARD_PREFLIGHT', true],
     ['GUARD_STOP', false],
     ['GUARD_QUORUM', false],
   ] as const)('after %s, it has the line to run by hand: %s', (code, isShown) => {

@@ -6,10 +6,9 @@ import type { Plan, PlanStep } from '../../../model/plan.ts';
 import { planTitleOf, someNamesOf } from '../../../model/plans/plan-title.ts';
 import { shortPlanHash, type WrittenLine } from '../../../model/plans/written-line.ts';
 import type { PreparedCommand, PreparedSetting } from '../../../model/plans/written-repair.ts';
-import { isReadingPlan, isWrittenPlan } from '../../../model/plans/written-steps.ts';
+import { isDeniedByPolicyOrEngine, isReadingPlan, isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { fitsOnDisplay } from '../../../model/text.ts';
-import type { GuardCheck } from '../../../model/verdict.ts';
 import { describeFieldSource } from '../../guard/state-after/sources.ts';
 import type { Decision } from '../knowledge.ts';
 
@@ -57,18 +56,10 @@ export function suggestedCommandLines(scope: Scope, target: EntityRef, command: 
   ];
 }
 
-const leavesToPerson: readonly GuardCheck['code'][] = [
-  'GUARD_NO_RULE',
-  'GUARD_RULE_DENY',
-  'GUARD_MODE',
-  'GUARD_NOBODY_TO_ASK',
-  'GUARD_UNSUPPORTED_ACTION',
-];
-
 /** Whether only the policy or the engine keeps the agent from a plan. STOP, a hold or a quorum speak against it for anybody. */
 export function isLeftToPerson({ verdict, approval }: Pick<Decision, 'verdict' | 'approval'>): boolean {
   const denials = verdict?.checks.filter(({ ok, effect }) => !ok && effect === 'deny') ?? [];
-  return approval === null && verdict?.effect === 'deny' && denials.every(({ code }) => leavesToPerson.includes(code));
+  return approval === null && verdict?.effect === 'deny' && denials.every(isDeniedByPolicyOrEngine);
 }
 
 function stepLines(scope: Scope, step: PlanStep, number: Statement, isByHand: boolean): WrittenLine[] {

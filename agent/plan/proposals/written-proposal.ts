@@ -2,9 +2,8 @@ import { allowedMs, requestsIn } from '../../../model/deadline.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
-import type { ReasonCode } from '../../../model/plans/reason-codes.ts';
 import type { WrittenActionSpec, WrittenStepPreview, WrittenStepRequest } from '../../../model/plans/written-repair.ts';
-import { isReadingPlan } from '../../../model/plans/written-steps.ts';
+import { isDeniedByPolicyOrEngine, isReadingPlan } from '../../../model/plans/written-steps.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import type { CoreInput } from '../../core.ts';
 import { evaluatePlan } from '../../guard/guard.ts';
@@ -25,20 +24,6 @@ import type { AgentStateForProposals } from './scope.ts';
 import type { WrittenSubmission } from './state.ts';
 
 const previewTimeoutMs = 20_000;
-
-/** No correction lifts these. The denial is journalled, so that the page can show the commands for a person to run. */
-const deniedByPolicyOrEngine: readonly ReasonCode[] = [
-  'GUARD_NO_RULE',
-  'GUARD_RULE_DENY',
-  'GUARD_RULE_DEFECT',
-  'GUARD_MODE',
-  'GUARD_WINDOW',
-  'GUARD_PLATFORM',
-  'GUARD_DOMAIN',
-  'GUARD_NOBODY_TO_ASK',
-  'GUARD_UNSUPPORTED_ACTION',
-  'GUARD_PREFLIGHT',
-];
 
 export const writtenRequestsOf = ({ steps }: ModelRepair): WrittenStepRequest[] =>
   steps.flatMap((step) => (step.kind === 'written' ? step.request : []));
@@ -138,7 +123,7 @@ function whyNotJournalled(agent: AgentStateForProposals, plan: Plan, nowMs: numb
   if (verdict?.effect !== 'deny') return null;
   const lasting = lastingDenialsOf(agent, plan, nowMs);
   if (lasting.length === 0) return proposalRefusal('DRAFT_WAITING', verdict.why);
-  const others = lasting.filter(({ code }) => !deniedByPolicyOrEngine.some((known) => known === code));
+  const others = lasting.filter((check) => !isDeniedByPolicyOrEngine(check));
   const all = others.map(({ name, why }) => statement('about', { what: name, why }));
   return others.length === 0 ? null : proposalRefusal('DRAFT_DENIED', statement('each', { all }));
 }
