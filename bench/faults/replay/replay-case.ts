@@ -32,7 +32,7 @@ async function runInit(argv: readonly string[], folder: string): Promise<void> {
 /** Makes a stand-in for the language model, on the replay's clock. */
 export type ModelFactory = (time: Pick<ReplayTime, 'clock' | 'timer'>) => LanguageModel;
 
-/** Nothing listens there. The stand-in gets every request that needs no tools. */
+/** Nothing listens there. The stand-in gets every request, since the replay turns the tools off. */
 const standInModel = modelArguments('http://127.0.0.1:9/v1', 'stand-in');
 
 function startAgent(folder: string, { clock, timer }: ReplayTime, modelOn?: ModelFactory): Promise<Daemon> {
@@ -41,11 +41,12 @@ function startAgent(folder: string, { clock, timer }: ReplayTime, modelOn?: Mode
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const loaded = loadAgentFiles(parsed.config);
   if (!loaded.ok) throw new Error(JSON.stringify(loaded.problems));
-  const { api, ownLimits } = parsed.config;
+  const { api, ownLimits, llm } = parsed.config;
   // The daemon would count the replay's memory and CPU as its own, and then slow down or end the process.
   const config = {
     ...parsed.config,
     api: { ...api, port: 0 },
+    llm: llm && { ...llm, investigate: false },
     ownLimits: { ...ownLimits, memoryBytes: totalmem(), cpuRatio: availableParallelism() },
   };
   const logger = pino({ level: 'error' }, process.stderr);
