@@ -32,7 +32,7 @@ async function runInit(argv: readonly string[], folder: string): Promise<void> {
 /** Makes a stand-in for the language model, on the replay's clock. */
 export type ModelFactory = (time: Pick<ReplayTime, 'clock' | 'timer'>) => LanguageModel;
 
-/** Nothing listens there. The stand-in gets every request, since the replay turns the tools off. */
+/** Nothing listens there. A recording cannot answer the tools or check a written step, so the replay turns both off. */
 const standInModel = modelArguments('http://127.0.0.1:9/v1', 'stand-in');
 
 function startAgent(folder: string, { clock, timer }: ReplayTime, modelOn?: ModelFactory): Promise<Daemon> {
@@ -46,7 +46,7 @@ function startAgent(folder: string, { clock, timer }: ReplayTime, modelOn?: Mode
   const config = {
     ...parsed.config,
     api: { ...api, port: 0 },
-    llm: llm && { ...llm, investigate: false },
+    llm: llm && { ...llm, investigate: false, writesRepairs: false },
     ownLimits: { ...ownLimits, memoryBytes: totalmem(), cpuRatio: availableParallelism() },
   };
   const logger = pino({ level: 'error' }, process.stderr);
