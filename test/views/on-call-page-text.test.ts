@@ -42,7 +42,7 @@ test('a page includes the cause, the exit codes and the last log lines, with sec
   const knowledge = createKnowledge();
   knowledge.incidents.set('INC-1', { ...incident, id: 'INC-1', atMs: 1_000, decisionIds: [] });
   knowledge.diagnoses.set('INC-1', diagnosis);
-  knowledge.decisions.set('D-1', { plan: { atMs: 0, incidentId: 'INC-1', cause } } as never);
+  knowledge.decisions.set('D-1', { plan: { atMs: 0, incidentId: 'INC-1', cause, steps: [] } } as never);
   expect(onCallPageText({ knowledge, monitor }, 'D-1').split('\n')).toEqual([
     'Impact: not known, since no work is counted',
     'Cause: worker-3 was in a crash loop (since 10:00:01 UTC)',
@@ -61,7 +61,7 @@ test('a page explains the present cause, if the diagnosis has dropped the one th
   const knowledge = createKnowledge();
   knowledge.incidents.set('INC-1', { ...incident, id: 'INC-1', atMs: 1_000, decisionIds: [] });
   knowledge.diagnoses.set('INC-1', diagnosis);
-  const plan = { incidentId: 'INC-1', cause: { ...cause, kind: 'consumer-stall' } };
+  const plan = { incidentId: 'INC-1', cause: { ...cause, kind: 'consumer-stall' }, steps: [] };
   knowledge.decisions.set('D-1', { plan } as never);
   expect(onCallPageText({ knowledge, monitor: createMonitor({ clusterId: 'test' }) }, 'D-1')).toContain(why);
 });

@@ -39,7 +39,7 @@ export function readRegression(
 ): Regression | null {
   const { execution, context } = turn;
   const { plan, goal } = execution;
-  const why = regressionOf(execution, withinReach(turn, before), withinReach(turn, now));
+  const why = regressionOf(execution, withinReach(turn, before), withoutLaggingSlos(turn, withinReach(turn, now)));
   if (why === null) return null;
   // Other changes can overload a dependency, and are undone. A rollback or a restart brings only what ran before.
   const bringsNothingNew = plan.steps.every(({ action }) => isRollback(action) || bringsInstanceUp(action.name));
@@ -97,6 +97,22 @@ function withinReach(
     unhealthy: health.unhealthy.difference(new Set(others.map(({ id }) => id))),
     slos: new Map([...health.slos].filter(([id]) => !otherSlos.some((slo) => slo.id === id))),
   };
+}
+
+/**
+ * Leaves out the SLOs of workloads that did no good work before the plan. Their windows are still filling with that harm, so
+ * they go on rising after a cure, and the counts judge that work instead.
+ */
+function withoutLaggingSlos(
+  { execution: { goal }, context }: ExecutionTransitionContext,
+  health: ClusterHealth,
+): ClusterHealth {
+  const byWorkload = Map.groupBy(goal?.workBefore ?? [], ({ sli }) => sli.workloadId);
+  const lagging = (context.telemetry?.analysis.context?.slos ?? []).filter(
+    ({ entity }) =>
+      entity.kind === 'workload' && byWorkload.get(entity.id)?.every(({ fault }) => fault?.counts.good === 0),
+  );
+  return { ...health, slos: new Map([...health.slos].filter(([id]) => !lagging.some((slo) => slo.id === id))) };
 }
 
 function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: ClusterHealth): Statement | null {

@@ -20,10 +20,8 @@ export const keepTexts = {
   'one of its steps is a restart, a setting, or a command in a stopped container':
     '단계 중에 재시작, 설정 변경 또는 중지된 컨테이너의 명령이 있습니다',
   'Kept from': '보관 출처',
-  Measured: '검증된 원본',
   'Only this original has run. The text above has not.':
     '실행된 것은 이 원본뿐입니다. 위의 내용은 실행된 적이 없습니다.',
-  'Step {0}': '{0}단계',
   '{0}, in a copy while it is stopped': '{0}, 중지된 동안 사본에서',
   'change a setting of {0}': '{0} 설정 변경',
   'its containers could not be read': '컨테이너를 읽을 수 없습니다',

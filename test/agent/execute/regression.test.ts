@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterHealth } from '../../../agent/execute/judge/cluster-snapshot.ts';
+import { readRegression } from '../../../agent/execute/judge/regression.ts';
 import type { Instance } from '../../../model/inventory.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { actionOn, testCluster, testInstance } from '../guard/fixture.ts';
+import { commandIn } from '../guard/written-action.ts';
 import { recordedChange } from '../recorded-change.ts';
 import { planOf, proposal, reason, SteppedExecution, startMs } from './stepped-execution.ts';
 
@@ -153,4 +155,23 @@ test.each([
   expect(afterRestart({ inventory }, { inventory, ...down('other-1') }, plan).tick(10_000).outcome?.result).toBe(
     result,
   );
+});
+
+test.each([
+  [0, false],
+  [5, true],
+])('with %i good requests before the plan, a rising SLO of that workload is a regression: %s', (good, regresses) => {
+  const workBefore = [{ sli: { workloadId: 'worker' }, fault: { reason: 'failing', counts: { good, bad: 20 } } }];
+  const turn = {
+    execution: {
+      plan: planOf([{ action: commandIn('worker-1'), undo: null }], { proposal }),
+      applied: [0],
+      goal: { changedIds: [], workBefore },
+    },
+    context: {
+      telemetry: { analysis: { context: { slos: [{ id: 'lag', entity: { kind: 'workload', id: 'worker' } }] } } },
+    },
+  };
+  const regression = readRegression(turn as never, shows(slo(0)).health(), shows(slo(92, 0, 10_000)).health());
+  expect(regression !== null).toBe(regresses);
 });
