@@ -1,7 +1,7 @@
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
 import type { Actuator } from '../agent/ports.ts';
-import type { PreviewCommand } from '../investigate/questions/written-answer.ts';
+import type { PreviewCommand } from '../investigate/suggested-command.ts';
 import { phrase } from '../model/messages/language.ts';
 import { writtenRefusal } from '../model/refusals/written-text.ts';
 

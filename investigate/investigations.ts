@@ -32,14 +32,9 @@ import type { LiveQueries } from './questions/direct/query.ts';
 import { parseQuestion } from './questions/parse-question.ts';
 import { presentStateOf, withPresentState } from './questions/present-state.ts';
 import { plannedToolCalls, ruleBasedAnswer } from './questions/rule-based-answer.ts';
-import {
-  checkedCommandLines,
-  offeredWrittenLines,
-  type PreviewCommand,
-  shownIn,
-  withWritten,
-} from './questions/written-answer.ts';
+import { offeredWrittenLines, shownIn, withWritten } from './questions/written-answer.ts';
 import { simulatedDirectReply } from './simulate.ts';
+import { checkedCommandLines, type PreviewCommand } from './suggested-command.ts';
 import { callTool, type ToolSources } from './tools/call-tool.ts';
 import { withNamedHistory } from './tools/run-tool.ts';
 

@@ -1,6 +1,6 @@
 import type { Action } from '../../model/action.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { isReadingPlan } from '../../model/plans/written-steps.ts';
+import { isReadingPlan, isWrittenCommand } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import type { ExecutionTransitionContext } from './execution.ts';
 import { finishExecution, finishStoppedExecution } from './record-outcome.ts';
@@ -32,7 +32,7 @@ export function failStep(turn: ExecutionTransitionContext, why: Statement): void
 
 /** Whether a command ran and exited with an error. It does not count as applied, so it keeps no earlier setting from being taken back. */
 export const isFailedCommand = (call: Action | null): boolean =>
-  call?.spec.name === 'command.run' && call.state === 'answered' && call.ok === false;
+  call !== null && isWrittenCommand(call.spec) && call.state === 'answered' && call.ok === false;
 
 /**
  * The command may have run, so nothing follows it and nothing before it is taken back. Its target is not held, because the next

@@ -2,7 +2,7 @@ import { type ActionSpec, actionDoes } from '../../model/actions.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { isWrittenPlan, onlyEditsFile } from '../../model/plans/written-steps.ts';
+import { isWrittenCommand, isWrittenPlan, isWrittenSetting, onlyEditsFile } from '../../model/plans/written-steps.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
@@ -58,16 +58,16 @@ export function waitForPreviousStepConditions(turn: ExecutionTransitionContext):
 /** Whether the step that is due is written, and takes nothing else out of service. It may be what its target needs to get ready. */
 function mayRepairUnready({ execution }: ExecutionTransitionContext): boolean {
   const { action } = currentPlanStep(execution);
-  if (action.name === 'command.run' || onlyEditsFile(action)) return true;
+  if (isWrittenCommand(action) || onlyEditsFile(action)) return true;
   const last = execution.plan.steps[execution.applied.at(-1) ?? -1];
-  return action.name === 'setting.change' && last !== undefined && isSameEntity(last.action.target, action.target);
+  return isWrittenSetting(action) && last !== undefined && isSameEntity(last.action.target, action.target);
 }
 
 /** Gives the program that the last step has restarted the time to take a command. */
 function awaitsStartForWrittenStep(turn: ExecutionTransitionContext, isUnready: boolean): boolean {
   const { execution, context } = turn;
   const last = execution.plan.steps[execution.applied.at(-1) ?? -1];
-  if (currentPlanStep(execution).action.name !== 'command.run' || !last || !restarts(last.action)) return false;
+  if (!isWrittenCommand(currentPlanStep(execution).action) || !last || !restarts(last.action)) return false;
   const { id } = last.action.target;
   const isUnchecked = context.inventory?.instances.some(
     (instance) => instance.ready === null && (instance.id === id || instance.workloadId === id),

@@ -1,5 +1,6 @@
 import type { ActionId, DecisionId } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
+import { isWrittenCommand } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { ActionCallResult, StepResult } from '../core.ts';
@@ -144,7 +145,7 @@ export function handleActionResponse(
     execution.call = { ...execution.call!, launchCause: answer.cause };
   if (answer.status === 'unknown' && answer.isInProgress && execution.phase === 'reading-back')
     return runTurn(executions, execution, context, (t) => awaitCallInProgress(t, callResultDetail(answer)));
-  const mayResume = execution.purpose !== 'finish' && execution.call?.spec.name !== 'command.run';
+  const mayResume = execution.purpose !== 'finish' && !isWrittenCommand(execution.call?.spec);
   if (answer.status === 'partial' && answer.resumable && mayResume)
     return runTurn(executions, execution, context, (t) => resumePartialStep(t, callResultDetail(answer)));
   return dispatchEvent(executions, execution, context, answer.status, callResultDetail(answer));

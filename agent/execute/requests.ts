@@ -1,6 +1,7 @@
 import { allowedMs, requestsIn } from '../../model/deadline.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { PlanStep } from '../../model/plan.ts';
+import { isWrittenCommand } from '../../model/plans/written-steps.ts';
 import type { ExecutionContext, ExecutionTransitionContext } from './execution.ts';
 
 /** Timeout for reading fresh facts from sources that answer at once, in ms. */
@@ -20,7 +21,7 @@ const graceMs = 1_000;
 
 export function actionCallTimeoutMs(step: PlanStep, context: ExecutionContext): number {
   // A command is one write, and its result cannot be asked for later.
-  const baseMs = step.action.name === 'command.run' ? step.timeoutMs : Math.min(step.timeoutMs, leasedCallMsMax);
+  const baseMs = isWrittenCommand(step.action) ? step.timeoutMs : Math.min(step.timeoutMs, leasedCallMsMax);
   return allowedMs(baseMs, latencyOfStep(step, context), requestsIn.action);
 }
 

@@ -2,7 +2,7 @@ import type { Action, ActionState } from '../../model/action.ts';
 import { bringsInstanceUp } from '../../model/actions.ts';
 import { type ActionId, isSameEntity } from '../../model/entity.ts';
 import { isPreparationStep } from '../../model/plan.ts';
-import { runsCommand } from '../../model/plans/written-steps.ts';
+import { isWrittenCommand, runsCommand } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import { continueAfterStep, failStep, isFailedCommand, stopAtUnknownCommand } from './after-step.ts';
@@ -281,7 +281,7 @@ function completeStep(turn: ExecutionTransitionContext): void {
 /** Handles a refused call, which changed nothing. */
 export const onStepRefused: ExecutionTransition = (turn, detail) => {
   const { execution } = turn;
-  const isOneRun = execution.call?.spec.name === 'command.run';
+  const isOneRun = isWrittenCommand(execution.call?.spec);
   const mayRetry = !isOneRun && ((hasCallTimedOut(turn) && isStillApproved(turn)) || wasReturnLost(turn));
   recordCallState(turn, 'refused', false, detail);
   if (mayRetry) {
@@ -383,7 +383,7 @@ export const retryActionReadBack: ExecutionTransition = (turn, detail) => {
   // The call that finishes a half-done step got no response. Fail the plan as usual: that call cannot make things
   // worse, even if it takes effect late.
   else if (execution.purpose === 'finish') failExecution(turn, { result: 'error', why });
-  else if (step.action.name === 'command.run') stopAtUnknownCommand(turn, why);
+  else if (isWrittenCommand(step.action)) stopAtUnknownCommand(turn, why);
   // Do not undo: the engine cannot say what it did, so any further action would be a guess.
   else finishExecution(turn, 'error', 'undo-failed', why);
 };

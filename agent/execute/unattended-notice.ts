@@ -1,5 +1,6 @@
 import type { Action } from '../../model/action.ts';
 import { type ActionSpec, actionDoes, actionEntryOf, settingsOf } from '../../model/actions.ts';
+import { describeFieldSource } from '../../model/changes/field-source.ts';
 import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { findRecordedChange } from '../../model/changes/revertible-change.ts';
 import type { FieldChange } from '../../model/conditions/condition.ts';
@@ -13,7 +14,6 @@ import { doneTitleOf } from '../../model/plans/plan-title.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import type { CoreRequest } from '../core.ts';
-import { describeFieldSource } from '../guard/state-after/sources.ts';
 import { changesMadeBy, isUnattendedChange } from '../knowledge/attempts.ts';
 import { withByteUnits } from '../knowledge/briefing/plain-words.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';

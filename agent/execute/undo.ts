@@ -2,6 +2,7 @@ import { halfDoneActionAndUndo, settingsOf } from '../../model/actions.ts';
 import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { isWrittenCommand, isWrittenSetting } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { sizeSetBy } from '../guard/evidence/saturation.ts';
 import { leavesBadVersion } from '../knowledge/rejected-versions.ts';
@@ -52,8 +53,8 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
 
 /** The applied settings after which a command has succeeded. It may have built on them, and it can be neither undone nor repeated. */
 function settingsBeforeCommand({ plan: { steps }, applied }: Execution): number[] {
-  const lastCommand = applied.findLast((index) => steps[index]?.action.name === 'command.run') ?? -1;
-  return applied.filter((index) => index < lastCommand && steps[index]?.action.name === 'setting.change');
+  const lastCommand = applied.findLast((index) => isWrittenCommand(steps[index]?.action)) ?? -1;
+  return applied.filter((index) => index < lastCommand && isWrittenSetting(steps[index]?.action));
 }
 
 function noteOnSettings(execution: Execution): Statement | null {

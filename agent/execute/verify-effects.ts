@@ -4,6 +4,7 @@ import { lastingChangeOf } from '../../model/changes/outstanding-change.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { isPatchPlan } from '../../model/plan.ts';
 import type { ExpectedMove } from '../../model/plans/state-after.ts';
+import { isWrittenSetting } from '../../model/plans/written-steps.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { affectedIds, effectsOf } from '../guard/effects.ts';
 import { changesRevertedBy } from '../guard/limits/reverts.ts';
@@ -48,7 +49,7 @@ export function stateBefore(action: ActionSpec, inventory?: Inventory | null): {
 /** Under a reconciler the action changes the source itself, and leaves no drift. A setting never does. */
 export function driftSourceOf(action: ActionSpec, inventory?: Inventory | null): { source?: FieldSource } {
   const source = inventory && sourceOfAction(action, inventory);
-  return source && (source.reverts !== 'at-once' || action.name === 'setting.change') ? { source } : {};
+  return source && (source.reverts !== 'at-once' || isWrittenSetting(action)) ? { source } : {};
 }
 
 function readyOutside(nodeIds: readonly string[], instances: readonly Instance[] = []): string[] {

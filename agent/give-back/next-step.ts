@@ -1,5 +1,6 @@
 import { settingsOf, withReplicas } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
+import { describeFieldSource } from '../../model/changes/field-source.ts';
 import type { ChangeEnding, OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { hasSameItems } from '../../model/collections/same-data.ts';
 import { formatOperatorId } from '../../model/messages/en/format.ts';
@@ -13,7 +14,6 @@ import type { Verdict } from '../../model/verdict.ts';
 import { workloadStateKey } from '../capacity/workload-state.ts';
 import { decideVerdictWithoutHints } from '../guard/decide.ts';
 import { evaluatePlan } from '../guard/guard.ts';
-import { describeFieldSource } from '../guard/state-after/sources.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
 import { hostsBeingPatched } from '../knowledge/rollouts.ts';

@@ -5,6 +5,16 @@ import type { GuardCheck } from '../verdict.ts';
 /** Only an integration's preview can build these actions, so no playbook or proposer may name them. */
 export const isWrittenAction = (name: string | null): boolean => name === 'command.run' || name === 'setting.change';
 
+type Named<Name> = Extract<ActionSpec, { readonly name: Name }>;
+
+/** Whether an action is a command that the model wrote. It is sent once, and nothing can read back or undo what it did. */
+export const isWrittenCommand = (action: ActionSpec | undefined): action is Named<'command.run'> =>
+  action?.name === 'command.run';
+
+/** Whether an action is a change of a variable or a file that the model wrote. */
+export const isWrittenSetting = (action: ActionSpec | undefined): action is Named<'setting.change'> =>
+  action?.name === 'setting.change';
+
 /** Whether the model wrote a plan, be it a repair or a request to read. */
 export const isWrittenPlan = ({ steps }: Pick<Plan, 'steps'>): boolean =>
   steps.some(({ action }) => isWrittenAction(action.name));
@@ -22,7 +32,7 @@ export const isAttempt = (plan: Pick<Plan, 'steps' | 'proposal'>): boolean =>
   !isPageOnlyPlan(plan) && !isReadingPlan(plan);
 
 /** Whether an action is a command of the owner's or the model's. Nothing can tell afterwards whether an unanswered one ran. */
-export const runsCommand = (action: ActionSpec): boolean => isCustomAction(action) || action.name === 'command.run';
+export const runsCommand = (action: ActionSpec): boolean => isCustomAction(action) || isWrittenCommand(action);
 
 /** Whether an action restarts nothing, although its kind may. */
 export const onlyEditsFile = ({ name, params }: ActionSpec): boolean =>

@@ -2,7 +2,7 @@ import { afterAll, expect, test } from 'vitest';
 import { askSettings } from '../../bench/investigate/settings.ts';
 import { Investigations } from '../../investigate/investigations.ts';
 import { LlmInvestigator } from '../../investigate/llm-investigator.ts';
-import type { PreviewCommand } from '../../investigate/questions/written-answer.ts';
+import type { PreviewCommand } from '../../investigate/suggested-command.ts';
 import type { WrittenActionSpec } from '../../model/plans/written-repair.ts';
 import { writtenRefusal } from '../../model/refusals/written-text.ts';
 import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';

@@ -298,7 +298,8 @@ export function checkImports(file: ParsedSourceFile): RuleViolation[] {
  * The only files in agent/ that may turn message codes into user-facing text. They produce output or policy errors,
  * which are shown at once rather than stored. So is the brief.
  */
-const mayRenderStatements = /^agent\/(shell|guard\/policy-analysis\/policy-tests|plan\/brief\/quote)\.ts$/;
+const mayRenderStatements =
+  /^agent\/(shell|guard\/policy-analysis\/policy-tests|plan\/brief\/(quote|earlier-steps))\.ts$/;
 
 /**
  * Reports core files that import the text rendering modules. The core must record codes and values, not finished

@@ -67,7 +67,7 @@ const summarySection = ({ incidentId, rows }: AnswerSummary): AnswerPart => ({
   })),
 });
 
-export const writtenPart = (written: readonly ShownWrittenLine[]): AnswerPart => ({
+const writtenPart = (written: readonly ShownWrittenLine[]): AnswerPart => ({
   heading: t`Written by the model`,
   rows: [],
   written,

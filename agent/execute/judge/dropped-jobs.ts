@@ -53,7 +53,7 @@ export function withDroppedJobs({ execution, context }: ExecutionTransitionConte
 }
 
 /** The queues of these workloads' applications that lost far more jobs around a time than are counted to have ended. */
-export function droppedJobsIn(scope: ServiceScope, workloadIds: readonly string[], during: Span): DroppedJobs[] {
+function droppedJobsIn(scope: ServiceScope, workloadIds: readonly string[], during: Span): DroppedJobs[] {
   const applications = workloadIds.map((id) => applicationOf(scope.monitor, id));
   const peerIds = [...scope.topology.workloads.keys()].filter((id) =>
     applications.includes(applicationOf(scope.monitor, id)),

@@ -6,7 +6,7 @@ import { canonicalJson } from '../../../model/collections/canonical-json.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
-import { isReadingPlan } from '../../../model/plans/written-steps.ts';
+import { isReadingPlan, isWrittenCommand } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { actionsBefore } from '../../knowledge/attempts.ts';
@@ -58,8 +58,8 @@ export function checkUnknownResults({ actions, facts, plan }: GuardContext): Gua
     return failedCheck('unknownResult', effect, 'GUARD_UNKNOWN_RESULT', why);
   });
   // The next command may be another text, or the check that is needed, so its approver is only told.
-  const ofModels = actions.flatMap(({ name, target }) => {
-    if (name !== 'command.run' || isReadingPlan(plan)) return [];
+  const ofModels = actions.filter(isWrittenCommand).flatMap(({ name, target }) => {
+    if (isReadingPlan(plan)) return [];
     const last = actionsBefore(plan, facts.history, { name, target: entityKey(target) }).at(-1);
     if (!last?.isUnanswered) return [];
     const why = templated(

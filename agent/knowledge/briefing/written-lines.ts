@@ -1,3 +1,4 @@
+import { describeFieldSource } from '../../../model/changes/field-source.ts';
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';
@@ -9,7 +10,6 @@ import type { PreparedCommand, PreparedSetting } from '../../../model/plans/writ
 import { isDeniedByPolicyOrEngine, isReadingPlan, isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { fitsOnDisplay } from '../../../model/text.ts';
-import { describeFieldSource } from '../../guard/state-after/sources.ts';
 import type { Decision } from '../knowledge.ts';
 
 interface Scope {
@@ -18,10 +18,10 @@ interface Scope {
 
 type Value = string | number | Statement;
 
-const said =
+const lineOf =
   (kind: WrittenLine['kind']) =>
   (template: string, ...values: Value[]): WrittenLine => ({ kind, text: templated(template, ...values) });
-const [heading, fact, warning, claim] = [said('heading'), said('fact'), said('warning'), said('claim')];
+const [heading, fact, warning, claim] = [lineOf('heading'), lineOf('fact'), lineOf('warning'), lineOf('claim')];
 const exact = (kind: WrittenLine['kind'], text: string): WrittenLine => ({ kind, text: verbatimStatement(text) });
 
 /**

@@ -61,16 +61,16 @@ export function correctionOf(why: Statement, reply: string): string {
 
 /** Null for an offer that was replaced or has expired, which tells the model nothing. */
 function stateOf({ plan, approval, verdict, outcome, actions }: Decision): string | null {
-  const said = (why: Statement | null | undefined) => (why ? `: ${renderStatement(why)}` : '');
+  const suffixOf = (why: Statement | null | undefined) => (why ? `: ${renderStatement(why)}` : '');
   if (outcome !== null) {
     if (isReadingPlan(plan)) return 'A person approved it.';
     const work = describeOutcomeWork(outcome);
     const undone = outcome.undone === 'undone' ? '. What could be taken back was taken back' : '';
-    return `Result: ${outcome.result.toUpperCase()}${said(outcome.why)}${work ? `. Work${said(work)}` : ''}${undone}.`;
+    return `Result: ${outcome.result.toUpperCase()}${suffixOf(outcome.why)}${work ? `. Work${suffixOf(work)}` : ''}${undone}.`;
   }
   if (actions.size > 0) return 'It has begun, and its result is not known yet.';
-  if (approval === null) return verdict?.effect === 'deny' ? `The agent may not run it${said(verdict.why)}.` : null;
-  if (approval.state === 'rejected') return `A person rejected it${said(approval.why)}.`;
+  if (approval === null) return verdict?.effect === 'deny' ? `The agent may not run it${suffixOf(verdict.why)}.` : null;
+  if (approval.state === 'rejected') return `A person rejected it${suffixOf(approval.why)}.`;
   return approval.state === 'requested' ? 'It awaits approval. Write the same steps again to keep it on offer.' : null;
 }
 
