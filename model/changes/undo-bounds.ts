@@ -16,7 +16,7 @@ export const undoRefusals = {
   system: phrase('{0} is a system namespace, or the agent’s own'),
   operator: phrase('an operator program manages the object, and would change it again'),
   marked: phrase('a `homeostat.dev/` mark or a setting of its volumes forbids it'),
-  hostFile: phrase('the agent does not write files on the host; restore {0}, and restart its container'),
+  hostFile: phrase('an undo does not write files on the host; restore {0}, and restart its container'),
   switchedOff: phrase('recreating containers is off; set `rollback: true` in the settings of the integration'),
   volumes: phrase('it changed which volumes are mounted'),
   protection: phrase('the undo would remove a protection, which needs `limits.undoProtections: true` in the policy'),

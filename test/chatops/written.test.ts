@@ -7,6 +7,7 @@ import { renderSlackForm, renderSlackMessage } from '../../chatops/slack/render.
 import { terminalTurn } from '../../chatops/terminal-turn.ts';
 import type { Plan } from '../../model/plan.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
+import { endedBy } from '../agent/knowledge/ended-incident.ts';
 import { fakeAgent } from '../api/fixture.ts';
 import { slackErrorOf } from '../fixtures/slack/rules.ts';
 import { startMs } from '../views/records.ts';
@@ -64,3 +65,8 @@ test.each(['approve 1', 'approve INC-0001', 'approve D-1'])(
     expect(agent.submitted).toMatchObject([{ command: { answer: 'approve', planHash: writtenHash } }]);
   },
 );
+
+test('the card of an incident that a written repair has ended offers to queue it for review', () => {
+  const sources = situationSourcesOf(fakeAgent(endedBy(1, [commandStep()])), nowMs);
+  expect(incidentCard(sources, 'INC-0001', options)!.message.buttons.map(({ verb }) => verb)).toContain('keep');
+});

@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { ApiToken } from '../../api/tokens.ts';
 import { exactHtml } from '../../views/html/html.ts';
+import { endedBy } from '../agent/knowledge/ended-incident.ts';
 import { fakeAgent, serveApi } from '../api/fixture.ts';
 import { action, approved } from '../views/records.ts';
 import { commandStep, script, writtenHash, writtenPlan, writtenRecords } from '../views/written-records.ts';
@@ -42,3 +43,16 @@ test.each(['/v1/decisions/D-1', '/v1/incidents/INC-0001'])(
     expect(await Promise.all(tokens.map(sees))).toEqual([false, false, true]);
   },
 );
+
+test('a repair that counted work confirmed has a button that queues it for review, and no other has', async () => {
+  const unconfirmed = { outcome: { verifiedBy: 'readiness' } } as const;
+  const agent = fakeAgent([...endedBy(1, [commandStep()]), ...endedBy(2, [commandStep()], unconfirmed)]);
+  const api = await serveApi({ agent });
+  onTestFinished(() => api.close());
+  const pageOf = async (id: string) => (await api.get(`/stories/${id}`)).text();
+  expect(await pageOf('INC-0001')).toContain('action="/v1/incidents/INC-0001/keep"');
+  expect(await pageOf('INC-0002')).not.toContain('/keep"');
+  const response = await api.post('/v1/incidents/INC-0001/keep', {}, { 'idempotency-key': crypto.randomUUID() });
+  expect(response.status).toBe(200);
+  expect(agent.submitted).toMatchObject([{ command: { type: 'keep', incidentId: 'INC-0001' } }]);
+});

@@ -54,8 +54,8 @@ export const changeSetTexts = {
     '오퍼레이터 프로그램가 관리하는 객체이므로 다시 변경됩니다',
   'a `homeostat.dev/` mark or a setting of its volumes forbids it':
     '`homeostat.dev/` 표시 또는 볼륨 설정 때문에 할 수 없습니다',
-  'the agent does not write files on the host; restore {0}, and restart its container':
-    '에이전트는 호스트의 파일을 쓰지 않습니다. {0} 파일을 복원하고 컨테이너를 재시작하세요',
+  'an undo does not write files on the host; restore {0}, and restart its container':
+    '되돌리기는 호스트의 파일을 쓰지 않습니다. {0} 파일을 복원하고 컨테이너를 재시작하세요',
   'recreating containers is off; set `rollback: true` in the settings of the integration':
     '컨테이너 재생성이 꺼져 있습니다. 연동 설정에 `rollback: true`를 설정하세요',
   'it changed which volumes are mounted': '마운트되는 볼륨이 바뀐 변경입니다',
