@@ -53,13 +53,15 @@ const isSamePlace = (a: string, b: string): boolean => a === b || a.startsWith(`
 
 /**
  * Whether an incident has the symptoms of an earlier one in the same place, and the model, if it has read both, blames the same
- * workload. A fault gains symptoms as it lasts, so half of the shorter list is enough.
+ * workload. Two known conditions that differ are two faults. A fault gains symptoms as it lasts, so half of the shorter list is enough.
  */
 export function resembles(knowledge: Knowledge, earlierId: IncidentId, incident: Incident): boolean {
   const earlier = knowledge.incidents.get(earlierId) ?? knowledge.oldIncidents.get(earlierId);
   if (earlier === undefined || earlier.id === incident.id) return false;
   const [then, now] = [earlierId, incident.id].map((id) => adviceOf(knowledge, id)?.culprit);
   if (then && now && !isSamePlace(placeOf(then), placeOf(now))) return false;
+  const [wasOf, isOf] = [earlierId, incident.id].map((id) => knowledge.diagnoses.get(id)?.causes[0]?.condition?.type);
+  if (wasOf && isOf && wasOf !== isOf) return false;
   const placesOf = (one: Pick<Incident, 'entity' | 'workloadIds'>) => [placeOf(one.entity), ...(one.workloadIds ?? [])];
   if (!placesOf(earlier).some((place) => placesOf(incident).includes(place))) return false;
   const kindsOf = ({ signalIds }: Pick<Incident, 'signalIds'>) =>

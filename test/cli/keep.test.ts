@@ -7,7 +7,7 @@ import type { Outcome } from '../../model/outcome.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { verbatimStatement } from '../../model/statement.ts';
 import { commandIn, settingOf } from '../agent/guard/written-action.ts';
-import { endedBy } from '../agent/knowledge/ended-incident.ts';
+import { endedBy, offered } from '../agent/knowledge/ended-incident.ts';
 import { fakeAgent } from '../api/fixture.ts';
 import { startMs } from '../views/records.ts';
 import { kilnWith } from './review-fixture.ts';
@@ -148,6 +148,13 @@ test('--unattended needs the role admin', async () => {
   expect(await kiln.run('keep 1 --unattended --yes')).toMatchObject({ exitCode: 4 });
   expect(kiln.read('commands.yaml')).toBe('');
   expect(await kiln.run('keep 1 --yes')).toMatchObject({ exitCode: 0 });
+});
+
+test('while a repair is being checked, keep says to wait', async () => {
+  const kiln = await kilnWith({});
+  const [opened, offer] = offered(1, [run(original)]);
+  kiln.journal([{ ...opened, state: 'verifying' }, offer]);
+  expect(await kiln.run('keep 1 --yes')).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('try again') });
 });
 
 test('a repair that failed is not kept, but the command that a person ran is', async () => {

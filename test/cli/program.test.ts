@@ -1,10 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline/promises';
+import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { version } from '../../api/version.ts';
 import { cliCommands } from '../../cli/commands/index.ts';
 import { gettingStartedCommands, helpGroupHeadings, helpGroupOf } from '../../cli/help-groups.ts';
+import { type CliHost, runCommandLine } from '../../cli/program.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { testControlRecord } from '../agent/knowledge/records.ts';
 import { recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';
@@ -294,4 +297,17 @@ test("the process exits with the command's exit code", () => {
     execFileSync(process.execPath, [main, ...args], { encoding: 'utf8', stdio: 'pipe' });
   expect(run('--version')).toBe(`${version}\n`);
   expect(() => run('nonsense')).toThrow(expect.objectContaining({ status: 2 }));
+});
+
+test('Ctrl-C at a prompt ends the program with 130, and is not reported as a bug', async () => {
+  const stderr = Object.assign(new PassThrough(), { isTTY: true });
+  const stdin = Object.assign(new PassThrough(), { isTTY: true });
+  const ask = async () => {
+    const lines = createInterface({ input: stdin, output: stderr });
+    const answer = lines.question('Which? ');
+    stdin.write('\u0003');
+    return [await answer] as never;
+  };
+  const host = { stdin, stdout: new PassThrough(), stderr, env: {}, cwd: () => bench.folder };
+  expect(await runCommandLine(['init'], host as unknown as CliHost, ask)).toBe(130);
 });

@@ -114,3 +114,15 @@ test('the address of one instance becomes its name, and any other stays redacted
   keepLogExample(kept, tally, startMs, 0, sources as unknown as InventorySources);
   expect(kept).toMatchObject([{ text: 'tried [db]:5432, [ip] and [ip]' }]);
 });
+
+test('a line that stopped before an earlier incident ended is not quoted, but one that has come back is', () => {
+  const { knowledge, log, quoted } = incidentAfterBaseline();
+  log('mailer', 'integer out of range', 'error');
+  log('mailer', 'the relay has refused the connection', 'error');
+  const present = knowledge.incidents.get('INC-0001')!;
+  knowledge.incidents.set('INC-0002', { ...present, id: 'INC-0002', resolvedAtMs: startMs + 330_000 });
+  knowledge.incidents.set('INC-0001', { ...present, openedAtMs: startMs + 360_000 });
+  for (let second = 0; second < 60; second += 1) log('mailer', 'processed batch 8');
+  log('mailer', 'the relay has refused the connection', 'error');
+  expect(quoted()).toEqual(['the relay has refused the connection']);
+});

@@ -10,7 +10,7 @@ import type { LogExample } from './log-examples.ts';
 import { examplesNewDuring, type LogStreams } from './log-streams.ts';
 
 export interface LogLineSources {
-  readonly knowledge: Pick<Knowledge, 'diagnoses' | 'signals'>;
+  readonly knowledge: Pick<Knowledge, 'diagnoses' | 'incidents' | 'signals'>;
   readonly monitor: Monitor;
   readonly analysis?: { readonly logs?: LogStreams };
   readonly pushed?: { readonly logs: LogStreams };
@@ -25,8 +25,12 @@ export function logLinesOfIncident(
   incident: Incident,
   mayRead: (service: EntityRef) => boolean = () => true,
 ): Omit<LogExample, 'handle'>[] {
-  const { monitor, analysis, pushed } = sources;
-  const during = { fromMs: incident.openedAtMs, toMs: incident.resolvedAtMs ?? Number.POSITIVE_INFINITY };
+  const { knowledge, monitor, analysis, pushed } = sources;
+  const during = {
+    fromMs: incident.openedAtMs,
+    toMs: incident.resolvedAtMs ?? Number.POSITIVE_INFINITY,
+    lastsUntilMs: endOfEarlierIncidentMs(knowledge, incident),
+  };
   const examplesOf = (service: EntityRef): LogExample[] =>
     [
       ...(analysis?.logs ? examplesNewDuring(analysis.logs, monitor.logs, service, during) : []),
@@ -42,6 +46,17 @@ export function logLinesOfIncident(
     .filter(mayRead)
     .flatMap((service) => linesOf(service).slice(0, linesPerServiceMax))
     .slice(0, linesMax);
+}
+
+/** A line that stopped before an earlier incident ended is of that fault. The end of one that this incident overlaps says nothing. */
+function endOfEarlierIncidentMs({ incidents }: LogLineSources['knowledge'], { openedAtMs }: Incident): number {
+  return incidents
+    .values()
+    .reduce(
+      (latest, { resolvedAtMs }) =>
+        resolvedAtMs && resolvedAtMs < openedAtMs ? Math.max(latest, resolvedAtMs) : latest,
+      0,
+    );
 }
 
 const namesFailure = /error|fatal|panic|exception|fail/i;

@@ -100,12 +100,12 @@ export function updateLogStreams(context: AnalysisContext, state: LogStreams): v
   }
 }
 
-/** One line of each template that was new to an entity's stream at some time in a period. */
+/** One line of each template that was new to an entity's stream at some time in a period, and was still logged at `lastsUntilMs`. */
 export function examplesNewDuring(
   state: LogStreams,
   logs: LogWindow,
   entity: EntityRef,
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  { fromMs, toMs, lastsUntilMs }: { readonly fromMs: number; readonly toMs: number; readonly lastsUntilMs: number },
 ): LogExample[] {
   const stream = state.byKey.get(entityKey(entity));
   if (stream === undefined || logs.generation !== state.generation) return [];
@@ -116,8 +116,10 @@ export function examplesNewDuring(
   );
   return [...byTemplate].flatMap(([template, examples]) => {
     // A line may have turned out to be a variant of an older template.
-    const isOld = (stream.templates.get(template)?.firstAtMs ?? sinceMs) < sinceMs;
-    return isOld ? [] : (examples.find(({ isError }) => isError) ?? examples.slice(0, 1));
+    const { firstAtMs = sinceMs, lastAtMs = lastsUntilMs } = stream.templates.get(template) ?? {};
+    return firstAtMs < sinceMs || lastAtMs < lastsUntilMs
+      ? []
+      : (examples.find(({ isError }) => isError) ?? examples.slice(0, 1));
   });
 }
 

@@ -98,7 +98,13 @@ export function unblamedChangeLines(
   const { changes = [], ownAction } = knowledge.contexts.get(incident.id) ?? {};
   if (ownAction) {
     const { decisionId, what, atMs } = ownAction;
-    const action = templated(phrase('the first suspect is the agent’s own action {0}: {1}'), decisionId, what);
+    const { outcome } = knowledge.decisions.get(decisionId) ?? {};
+    // Counted work was good after the action and before this incident, so the order of events proves little.
+    const wasConfirmed =
+      outcome?.result === 'succeeded' && outcome.verifiedBy === 'work' && outcome.atMs <= incident.openedAtMs;
+    const action = wasConfirmed
+      ? templated(phrase('the agent’s own repair {0} had helped, and may be unrelated: {1}'), decisionId, what)
+      : templated(phrase('the first suspect is the agent’s own action {0}: {1}'), decisionId, what);
     return [timed(action, atMs, incident)];
   }
   const isCulprit = (change: Pick<DescribedChange, 'entity'>) => isOfCulprit(change, incident, cause);

@@ -74,6 +74,7 @@ async function keepAsPlaybook(
   const helped = incident.decisions.findLast(({ state }) => state === 'succeeded');
   const from = given ?? helped?.id;
   if (from === undefined) {
+    const isJudging = incident.state === 'verifying';
     const isOpen = incident.resolvedAtMs === null;
     throw new CliError(exitCodes.failed, {
       code: 'NOTHING_TO_KEEP',
@@ -81,7 +82,9 @@ async function keepAsPlaybook(
         ? t`no repair has ended ${incident.id} yet`
         : t`the agent ran no repair that ended ${incident.id}`,
       where: incident.id,
-      hint: t`if you repaired it by hand, add ${'--run SERVICE:COMMAND'}`,
+      hint: isJudging
+        ? t`the agent is still checking its repair; try again once that has ended`
+        : t`if you repaired it by hand, add ${'--run SERVICE:COMMAND'}`,
     });
   }
   if (options.unattended || options.yes)

@@ -114,7 +114,7 @@ export function draftText(
   const notes = [
     modelFailure ? t`Drafted by convention alone: ${modelFailure}` : [],
     tokens > 0 ? t`The model used ${tokens} tokens.` : [],
-    file === null ? t`No claim holds, so no profile is written.` : [],
+    file === null ? t`None of the drafted rules passed its check, so no profile is written.` : [],
     confirmed
       ? []
       : t`Check the model's claims with homeostat review. Until then, this profile only counts work, and no unattended repair rests on it.`,

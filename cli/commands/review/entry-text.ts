@@ -89,7 +89,7 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
   const timing = [
     isForDrafting(entry) ? t`only while commands are drafted; the model's provider is sent its output` : [],
     every === undefined ? [] : t`every ${durationText(every)}`,
-    timeout === undefined ? [] : t`ended after ${durationText(timeout)}`,
+    timeout === undefined ? [] : t`may take at most ${durationText(timeout)}`,
   ].flat();
   return [
     ...Object.entries(params).map(([name, values]): Row => [t`Parameter`, `{${name}}: ${parameterText(values)}`]),

@@ -21,7 +21,8 @@ export const draftedProfileTexts = {
     '모델이 {0}에 대해 응답하지 않아 다시 묻지 않았습니다',
   'Drafted by convention alone: {0}': '관례만으로 작성했습니다: {0}',
   'The model used {0} tokens.': '모델이 토큰 {0}개를 사용했습니다.',
-  'No claim holds, so no profile is written.': '검사를 통과한 항목이 없어 프로필을 쓰지 않습니다.',
+  'None of the drafted rules passed its check, so no profile is written.':
+    '검사를 통과한 항목이 없어 프로필을 쓰지 않습니다.',
   'Profile {0}, for {1}': '프로필 {0}, 대상: {1}',
   'homeostat doctor checks each source': 'homeostat doctor로 각 소스를 점검하세요',
   'no source shows a program named {0}': '어느 소스에도 {0} 프로그램이 없습니다',

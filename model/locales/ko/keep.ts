@@ -60,6 +60,8 @@ export const keepTexts = {
     '이 복구 뒤에 장애가 끝났지만, 복구 덕분인지는 집계된 작업으로 확인되지 않았습니다.',
   'no repair has ended {0} yet': '{0} 인시던트를 해결한 복구가 아직 없습니다',
   'the agent ran no repair that ended {0}': '에이전트가 실행한 복구 중 {0} 인시던트를 해결한 것이 없습니다',
+  'the agent is still checking its repair; try again once that has ended':
+    '에이전트가 아직 복구를 확인하는 중입니다. 확인이 끝난 뒤 다시 시도하세요',
   'if you repaired it by hand, add {0}': '직접 복구했다면 {0} 옵션을 추가하세요',
   '{0} ran no written command, so it is kept as a playbook. You load that draft, and write its rule, yourself.':
     '{0}에는 작성된 명령이 없어 플레이북으로 보관합니다. 초안을 불러오고 규칙을 작성하는 일은 직접 하세요.',

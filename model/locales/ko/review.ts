@@ -85,7 +85,7 @@ export const reviewTexts = {
   'an id that {0} has just printed': '{0}이(가) 방금 출력한 ID',
   "its workload's state": '워크로드의 상태',
   'every {0}': '{0}마다',
-  'ended after {0}': '{0} 뒤 종료',
+  'may take at most {0}': '최대 {0} 동안 실행',
   Parameter: '매개변수',
   Credential: '자격 증명',
   Timing: '시간',

@@ -23,6 +23,8 @@ export const sliTexts = {
   'the work has not recovered: {0}': '작업이 복구되지 않음: {0}',
   'verified by readiness; no count shows that work was repaired':
     '준비 상태로만 검증됨. 작업 복구를 보여 주는 집계는 없음',
+  'the agent’s own repair {0} had helped, and may be unrelated: {1}':
+    '에이전트 자신의 복구 {0}은(는) 효과가 있었고 무관할 수 있음: {1}',
   'the first suspect is the agent’s own action {0}: {1}': '가장 유력한 원인은 에이전트 자신의 조치 {0}: {1}',
   'its work fails or has stalled': '작업이 실패하거나 정체됨',
   'new log template: {0}': '새 로그 템플릿: {0}',

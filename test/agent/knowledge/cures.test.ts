@@ -5,6 +5,7 @@ import { applyRecordToKnowledge, createKnowledge } from '../../../agent/knowledg
 import { queueRepairForReview } from '../../../agent/queue-repair.ts';
 import type { StepLog } from '../../../agent/step-log.ts';
 import type { AgentRecord } from '../../../model/record.ts';
+import { diagnosis } from '../../views/records.ts';
 import { commandIn } from '../guard/written-action.ts';
 import { endedBy, offered } from './ended-incident.ts';
 
@@ -34,6 +35,17 @@ test('another fault with the same symptoms has no earlier incident once the mode
   const [now, offer] = offered(3, run('kill -CONT 41'), { cause: 'A signal has stopped the server.' });
   expect(earlierCureOf(knowledgeOf(...history, now), now)?.incidentId).toBe('INC-0002');
   expect(earlierCureOf(knowledgeOf(...history, now, offer), now)).toBeNull();
+});
+
+test.each([
+  ['lock-file', 'INC-0002'],
+  ['out-of-memory', undefined],
+])('after the condition lock-file, an incident with the condition %s repeats %s', (type, earlierId) => {
+  const diagnosed = (incidentId: string, condition: string) =>
+    ({ ...diagnosis, incidentId, causes: [{ ...diagnosis.causes[0], condition: { type: condition } }] }) as AgentRecord;
+  const [now] = offered(3, []);
+  const earlier = [...endedBy(2, run('true')), diagnosed('INC-0002', 'lock-file')];
+  expect(earlierCureOf(knowledgeOf(...earlier, now, diagnosed(now.id, type)), now)?.incidentId).toBe(earlierId);
 });
 
 test('an incident in another place has none', () => {
