@@ -154,10 +154,12 @@ test.each(Object.entries(worse))('never loosens when %s', async (name, worsen) =
 test("waiting for a verdict's retry delay lifts the denial", async () => {
   await fc.assert(
     fc.property(situation, (input) => {
-      const { effect, retryAfterMs } = decideVerdict(input);
+      const { effect, retryAfterMs, checks } = decideVerdict(input);
       if (effect !== 'deny' || retryAfterMs === null) return;
       const nowMs = input.nowMs + retryAfterMs;
-      const facts = { ...input.facts, lease: { epoch: 1, expiresAtMs: nowMs + 1 } };
+      // The delay for another plan only says when to look again. It is that plan's end which lifts the denial.
+      const inFlight = checks.some(({ name, ok }) => name === 'inFlight' && !ok) ? [] : input.facts.inFlight;
+      const facts = { ...input.facts, inFlight, lease: { epoch: 1, expiresAtMs: nowMs + 1 } };
       expect(effectOf({ ...input, nowMs, facts, approval: null })).not.toBe('deny');
     }),
     runs,
