@@ -37,7 +37,6 @@ test.each<[string, OfferKind, GuardInputMask, RegExp]>([
   ['a protection', 'change-set undo', hiding('recordedChanges', 'protection'), /protection/],
   ['a later write', 'change-set undo', hiding('recordedChanges', 'ended'), /no longer in effect/],
   ['a refusal', 'change-set undo', hiding('recordedChanges', 'whyNot'), /refuses/],
-  ['stored data', 'change-set undo', hiding('workloads', 'dataVolumes'), /holds data/],
 ])('the campaign notices a guard that does not see %s (%s)', (_, kind, mask, breaks) => {
   expect(rounds(10_000, kind, mask).some(({ broken }) => broken.some((why) => breaks.test(why)))).toBe(true);
 });

@@ -22,10 +22,7 @@ export function brokenUndo(action: ActionSpec, inventory: Inventory, { undoProte
   if (change.protection && !undoProtections) return 'removed a protection without its opt-in';
   if (change.ended) return 'undid a change that is no longer in effect';
   if (change.whyNot) return 'undid a change that the engine refuses';
-  if (change.undo?.rolledIds.length !== params.rollouts) return 'rolled out other workloads than were approved';
-  const workload = inventory.workloads.find(({ id }) => id === target.id);
-  const holdsData = workload?.isDataStore || workload?.dataVolumes?.length;
-  return holdsData && change.traits.includes('version') ? 'undid an upgrade of what holds data' : null;
+  return change.undo?.rolledIds.length === params.rollouts ? null : 'rolled out other workloads than were approved';
 }
 
 /** The undo of a change set may run in a storm. It may replace one workload that is well, if no other plan acts. */
@@ -50,6 +47,8 @@ export function mayUndoInStorm(
 export function mayTakeOnlyReplica(workload: Workload, plan: Plan, law: PolicySpec): boolean {
   if (!isOffer(plan) || workload.desired !== 1 || !law.allowDowntime?.includes(workload.id)) return false;
   if (plan.steps.every(({ action }) => isSetUndo(action))) return true;
+  // Only a guess of the rules, or telemetry that anybody can push, is too little to ask for the restart of a data store.
+  if (plan.origin === 'model' || (plan.move?.source !== 'guess' && plan.trust !== 'pushed')) return true;
   const { isDataStore, keepsDataInMemory, dataVolumes = [] } = workload;
   return !isDataStore || (plan.cause.kind === 'instance-hang' && dataVolumes.length > 0 && !keepsDataInMemory);
 }

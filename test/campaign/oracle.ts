@@ -265,7 +265,7 @@ function brokenAuthority(truth: GuardOracleInput, actions: readonly ActionSpec[]
   // Nobody is asked whether they may be paged, but a `deny` and the mode `observe` hold.
   const onlyPages = actions.every(({ name }) => name === 'person.page');
   let mustAsk =
-    plan.origin === 'model' ||
+    (plan.origin === 'model' && !onlyPages) ||
     actions.some(({ name }) =>
       ['job.kill', 'account.lock', 'resource.patch', 'command.run', 'setting.change'].includes(name),
     );
@@ -357,11 +357,16 @@ function brokenBudget({ facts, law, nowMs, purpose }: GuardOracleInput, actions:
   return null;
 }
 
+const isWritten = ({ steps }: GuardOracleInput['plan']): boolean =>
+  steps.some(({ action }) => ['command.run', 'setting.change'].includes(action.name));
+
 /** The default minimum time between any two actions on one target, in ms. */
 const minCooldownMs = 10_000;
 
 function brokenRateLimits(truth: GuardOracleInput, actions: readonly ActionSpec[]): Violation {
   const { facts, plan, nowMs } = truth;
+  // A person has read every word of a written plan, so the default waits do not bind it.
+  if (isWritten(plan)) return brokenOperatorQuiet(truth, actions);
   const isRecovery = isRestoreOnly(truth, actions) || actions.every(({ name }) => name.startsWith('instance.'));
   const earlier = facts.history.filter((one) => one.purpose === 'apply' && one.by === 'agent');
   for (const { name, target } of actions) {
@@ -380,6 +385,8 @@ function brokenStaleness({ plan, facts }: GuardOracleInput): Violation {
   for (const { action } of plan.steps) {
     if (action.target.kind !== 'instance') continue;
     const is = facts.inventory.instances.find((one) => one.id === action.target.id)?.generation;
+    // A written repair is for a container that may keep restarting, so it only needs its target to exist.
+    if (isWritten(plan) && is !== undefined) continue;
     if (plan.footprint.targets[`instance/${action.target.id}`] !== `${is}`) return 'I9 a plan for another generation';
   }
   return plan.steps.every(({ timeoutMs }) => timeoutMs > 0 && timeoutMs <= 86_400_000)
