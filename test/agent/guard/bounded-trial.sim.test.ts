@@ -254,16 +254,27 @@ describe('a plan asks, and names the condition that it misses', () => {
       /no-long-task: a long task may be in progress/,
     ],
     [
-      'if it is only the second choice of the model',
+      'if the first choice of the model is a data store',
       { choices: ['restart db', 'restart api'] },
       (night) => breakApi(night.watched, never),
-      /first-choice: it is not the first choice of the language model/,
+      /stateless: db is a data store/,
     ],
   ])('%s', (_, reply, fault, condition) => {
     const night = withModel([reply]);
     fault(night);
     expect(night.run(240).watched.actions).toEqual([]);
     expect(unmetIn(night).join('\n')).toMatch(condition);
+    expect(pagesIn(night).length).toBeGreaterThan(0);
+  });
+
+  test('if it is only the second choice of the model', () => {
+    const rule = 'rules: [{ id: stores, effect: deny, actions: ["*"], match: { holdsData: true }, why: Never. }]';
+    const night = withModel([{ choices: ['restart db', 'restart api'] }], {
+      policy: presetPolicy('autonomous@2', rule),
+    });
+    breakApi(night.watched, never);
+    expect(night.run(240).watched.actions).toEqual([]);
+    expect(unmetIn(night).join('\n')).toMatch(/first-choice: it is not the first choice of the language model/);
     expect(pagesIn(night).length).toBeGreaterThan(0);
   });
 

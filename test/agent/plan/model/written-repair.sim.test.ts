@@ -46,10 +46,11 @@ describe('a written repair', () => {
     ]);
   });
 
-  test('is on the first page, also if the model takes a minute', () => {
+  test('does not delay the first page if the model takes a minute, and has a page of its own', () => {
     const ask = { perQuestion: { timeMs: 90_000 } };
     const { watched } = playStaleLock([writes(command(cure))], nobodyAnswers, 200, { replyMs: 60_000, ask });
-    expect(watched.pages.find(({ kind }) => kind === 'page')?.text).toContain(cure);
+    const pages = watched.pages.filter(({ kind }) => kind === 'page');
+    expect(pages.map(({ text }) => text.includes(cure))).toEqual([false, true]);
   });
 
   test('is one proposal of settings, commands and entries of the menu', () => {
