@@ -1,6 +1,6 @@
 import type { Action } from '../../model/action.ts';
 import { type ActionSpec, actionDoes, actionEntryOf, settingsOf } from '../../model/actions.ts';
-import { describeFieldSource } from '../../model/changes/field-source.ts';
+import { describeFieldSource } from '../../model/changes/describe-field-source.ts';
 import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { findRecordedChange } from '../../model/changes/revertible-change.ts';
 import type { FieldChange } from '../../model/conditions/condition.ts';

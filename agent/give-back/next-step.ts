@@ -1,6 +1,6 @@
 import { settingsOf, withReplicas } from '../../model/actions.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
-import { describeFieldSource } from '../../model/changes/field-source.ts';
+import { describeFieldSource } from '../../model/changes/describe-field-source.ts';
 import type { ChangeEnding, OutstandingChange } from '../../model/changes/outstanding-change.ts';
 import { hasSameItems } from '../../model/collections/same-data.ts';
 import { formatOperatorId } from '../../model/messages/en/format.ts';

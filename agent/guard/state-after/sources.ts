@@ -1,5 +1,6 @@
 import { type ActionSpec, settingsOf } from '../../../model/actions.ts';
-import { describeFieldSource, type FieldSource } from '../../../model/changes/field-source.ts';
+import { describeFieldSource } from '../../../model/changes/describe-field-source.ts';
+import type { FieldSource } from '../../../model/changes/field-source.ts';
 import type { Inventory } from '../../../model/inventory.ts';
 import { isWrittenSetting } from '../../../model/plans/written-steps.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';

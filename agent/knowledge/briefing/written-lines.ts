@@ -1,4 +1,4 @@
-import { describeFieldSource } from '../../../model/changes/field-source.ts';
+import { describeFieldSource } from '../../../model/changes/describe-field-source.ts';
 import { isDataStore } from '../../../model/cluster/stored-data.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Inventory } from '../../../model/inventory.ts';

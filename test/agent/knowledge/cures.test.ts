@@ -42,7 +42,11 @@ test.each([
   ['out-of-memory', undefined],
 ])('after the condition lock-file, an incident with the condition %s repeats %s', (type, earlierId) => {
   const diagnosed = (incidentId: string, condition: string) =>
-    ({ ...diagnosis, incidentId, causes: [{ ...diagnosis.causes[0], condition: { type: condition } }] }) as AgentRecord;
+    ({
+      ...diagnosis,
+      incidentId,
+      causes: [{ ...diagnosis.causes[0], condition: { type: condition } }],
+    }) as unknown as AgentRecord;
   const [now] = offered(3, []);
   const earlier = [...endedBy(2, run('true')), diagnosed('INC-0002', 'lock-file')];
   expect(earlierCureOf(knowledgeOf(...earlier, now, diagnosed(now.id, type)), now)?.incidentId).toBe(earlierId);
