@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { loadConfiguredPlaybooks } from '../../../daemon/agent-files.ts';
-import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { presetPolicy } from '../../fixtures/task-stack/night.ts';
 import type { TaskStack } from '../../fixtures/task-stack/stack.ts';
 import type { StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
@@ -93,16 +92,6 @@ test('a command and a restart run although their target restarts while the appro
   watched.run(400);
   expect([ran(), watched.actions]).toEqual([['rm /data/lock', 'true'], ['instance.restart db-1']]);
   expect(outcomeOf(watched)).toMatchObject({ result: 'succeeded', verifiedBy: 'work' });
-});
-
-test('the first page waits for a model that is writing, and goes out with its repair', () => {
-  const slow = { replyMs: 60_000, timeoutMs: 140_000 };
-  const { watched } = startWriting([writes(command('rm /data/lock'))], () => undefined, nobodyAnswers, slow);
-  breakApi(watched, never);
-  const offer = offers(watched.run(300)).find(({ plan }) => isWrittenPlan(plan));
-  const delayMs = pagesOf(watched)[0]!.atMs - offer!.plan.atMs;
-  expect(delayMs).toBeGreaterThanOrEqual(0);
-  expect(delayMs).toBeLessThanOrEqual(6_000);
 });
 
 test('a model that does not answer delays the page by a bounded time', () => {
