@@ -35,8 +35,8 @@ export function toCliError(error: unknown): CliError | null {
   return new CliError(exitCodes.failed, { code, message, where: path ?? syscall, hint });
 }
 
-/** Whether the user pressed Ctrl-C or Ctrl-D at a prompt. */
-export const isPromptAborted = (error: unknown): boolean => (error as Error).name === 'AbortError';
+/** The user has pressed Ctrl-C or Ctrl-D at a prompt. */
+export class PromptAborted extends Error {}
 
 function problemText({ code, message, where, hint }: Problem): string {
   // A hint may contain a whole file to copy, so its line breaks are preserved.

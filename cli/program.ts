@@ -10,7 +10,7 @@ import { emergencyStopLine } from './emergency-stop-line.ts';
 import { type CliHost, type CliIo, type CliOptions, exitCodes, textOption, usageError } from './io.ts';
 import { checkOutputOptions, isMachineReadable, outputFormatterOf } from './output.ts';
 import { printsVerbatim, withUsableCommands } from './printed-commands.ts';
-import { isPromptAborted, printProblems, toCliError } from './problems.ts';
+import { PromptAborted, printProblems, toCliError } from './problems.ts';
 import type { StartCache } from './start-cache.ts';
 import { welcomeText } from './welcome.ts';
 import { withIntegrations } from './with-integrations.ts';
@@ -36,7 +36,7 @@ export async function runCommandLine(
     // Commander also throws for `--help` and `--version`, which succeed. Its other errors are usage errors.
     if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.done;
     if (error instanceof CommanderError && error.code === 'commander.help') return exitCodes.usage;
-    if (isPromptAborted(error)) return exitCodes.interrupted;
+    if (error instanceof PromptAborted) return exitCodes.interrupted;
     const cliError = error instanceof CommanderError ? toUsageError(error, argv) : toCliError(error);
     if (cliError === null) throw error;
     printProblems(withUsableCommands(await ioOf(host, { output, config }, integrations)), cliError.problems);
@@ -126,6 +126,8 @@ async function promptLine(host: CliHost, prompt: string): Promise<string> {
   const lines = createInterface({ input: host.stdin, output: host.stderr });
   try {
     return (await lines.question(prompt)).trim();
+  } catch (error) {
+    throw (error as Error).name === 'AbortError' ? new PromptAborted() : error;
   } finally {
     lines.close();
   }

@@ -10,6 +10,7 @@ import { parse, stringify } from 'yaml';
 import type { Inspector, Integration } from '../../agent/integration.ts';
 import { reviewCommand } from '../../cli/commands/review/review.ts';
 import type { CliIo } from '../../cli/io.ts';
+import { PromptAborted } from '../../cli/problems.ts';
 import { commandState, listCommands } from '../../config/commands/acceptance.ts';
 import { readCommands } from '../../config/commands/read-commands.ts';
 import { parseConfig } from '../../config/config.ts';
@@ -150,7 +151,7 @@ export async function kilnWith({
         async ask(question) {
           screen.push(question);
           const next = answers.shift();
-          if (next === undefined) throw new DOMException('Ctrl-C', 'AbortError');
+          if (next === undefined) throw new PromptAborted();
           return typeof next === 'string' ? next : next();
         },
       };

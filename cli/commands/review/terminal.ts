@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { t } from '../../../model/messages/language.ts';
 import { type CliIo, textLayoutOf } from '../../io.ts';
-import { isPromptAborted } from '../../problems.ts';
+import { PromptAborted } from '../../problems.ts';
 import { wrapped } from './entry-text.ts';
 
 /** Ends the interactive review, after `q`, Ctrl-C or Ctrl-D. */
@@ -47,7 +47,7 @@ export class Terminal {
     try {
       return await this.#io.ask!(`${lines.at(-1)} `);
     } catch (error) {
-      if (!isPromptAborted(error)) throw error;
+      if (!(error instanceof PromptAborted)) throw error;
       this.show(['']);
       throw new ReviewEnded(true);
     }
