@@ -18,7 +18,10 @@ export function insideSection(scope: BriefScope): Fact[] {
     .flatMap((replica) => inspectionsIn(scope, replica))
     .map(({ texts, ...about }, place) => ({ ...about, facts: texts.map((text): Fact => ({ text, place })) }));
   const withFinding = inspected.filter(({ causes }) => causes.length > 0);
-  const ofSureFaults = withFinding.filter(({ causes }) => causes.some((cause) => !everydayCauses.includes(cause)));
+  // What fills a volume is looked up only when one is nearly full.
+  const ofSureFaults = inspected.filter(
+    ({ name, causes }) => name === 'growth' || causes.some((cause) => !everydayCauses.includes(cause)),
+  );
   const factsOf = (some: typeof inspected, count = Infinity) => inTurns(some.map(({ facts }) => facts.slice(0, count)));
   const ofProcesses = inspected.filter(({ name }) => name === 'processes');
   return [

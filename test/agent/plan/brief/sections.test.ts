@@ -263,6 +263,16 @@ test('what the processes of a replica wait for is not crowded out by everyday fi
   );
 });
 
+test('what fills a full volume is not crowded out by idle processes', () => {
+  const look = (id: string, name: string, lines: string[]) =>
+    ({ kind: 'look', entity: instance(id), look: name, askedBy: 'INC-0001', lines, findings: [] }) as unknown as Seen;
+  const shop = afterHealthyTime().open().run(10);
+  const idle = ['processes: 5 sleeping, '.repeat(11), 'waiting for network or other events, '.repeat(7)];
+  for (const id of ['api-1', 'worker-1', 'worker-2', 'db-1']) shop.see(look(id, 'processes', idle));
+  shop.see(look('db-1', 'growth', ['/data holds 9 GiB in 3 files; largest: /data/dump.sql 8 GiB']));
+  expect(shop.section('INSIDE')).toMatch(/largest: \/data\/dump.sql.*less important line/s);
+});
+
 test("the sections of the owner's runbooks that name the workload are quoted", () => {
   const shop = afterHealthyTime().open();
   shop.options.runbooks = [
