@@ -47,6 +47,13 @@ export function usualWorkOf(steps: readonly WorkPeriod[]): UsualWork {
   return usual;
 }
 
+/** Work that fails is tried again, and is caught up in the next minute. Beside that pace, a recovery would look like a stall. */
+function withoutRetries(minutes: readonly WorkPeriod[], calmMax: number): readonly WorkPeriod[] {
+  const fails = (minute: WorkPeriod | undefined) => minute !== undefined && badRatioOf(minute) >= calmMax;
+  const calm = minutes.filter((minute, index) => !fails(minute) && !fails(minutes[index - 1]));
+  return calm.some((minute) => totalWork(minute) > 0) ? calm : minutes;
+}
+
 function measure(steps: readonly WorkPeriod[]): UsualWork {
   const busy = steps.filter((step) => totalWork(step) > 0);
   const [first, last] = [busy[0], busy.at(-1)];
@@ -54,7 +61,10 @@ function measure(steps: readonly WorkPeriod[]): UsualWork {
   const stretches = stretchesOf(busy, stretchEventsMin);
   const ratios = stretches.map(badRatioOf);
   const calmMax = failingAbove(ratios.length < 10 ? Math.min(...ratios) : quantile(ratios, 0.1));
-  const minutes = stretchesOf(steps.slice(steps.indexOf(first), steps.lastIndexOf(last) + 1), 0);
+  const minutes = withoutRetries(
+    stretchesOf(steps.slice(steps.indexOf(first), steps.lastIndexOf(last) + 1), 0),
+    calmMax,
+  );
   const lengthMs = ({ fromMs, toMs }: WorkPeriod) => Math.max(1_000, toMs - fromMs);
   const pausesMs = busy.map(({ fromMs }, index) => fromMs - (busy[index - 1]?.toMs ?? fromMs)).filter((ms) => ms > 0);
   return {

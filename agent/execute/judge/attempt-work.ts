@@ -24,6 +24,8 @@ export interface SliOfAttempt extends SliChange {
   readonly isDecisive: boolean;
   /** It only lacked the calls of what the plan changed. That those are back does not show that the caller's work succeeds. */
   readonly wasStarved: boolean;
+  /** It only lacks the requests of a caller whose work was lost before the plan. That caller's counts show the change. */
+  readonly isStarved?: boolean;
   /** It is a command probe, and another measure is still bad. Real work may ask for more than a probe does. */
   readonly isContradicted?: boolean;
 }
@@ -128,6 +130,13 @@ export function readAttemptWork(
   const isAnyStillBad = slis.some(
     ({ after }) => after.state === 'bad' && !isWorkSucceeding(after) && !isPushedSli(after.sli),
   );
+  const harmedIds = slis.flatMap(({ before }) =>
+    before.sli.isTrusted && isWorkLost(before) ? before.sli.workloadId : [],
+  );
+  const isStarved = ({ reason, sli: { unit, workloadId } }: SliReading) =>
+    reason === 'stalled' &&
+    unit === 'requests' &&
+    harmedIds.some((id) => id !== workloadId && withAllCallees(scope.topology, [id]).has(workloadId));
   const hasBeenBad = ({ before, after }: SliChange) => before.state === 'bad' || after.state === 'bad';
   const rankOf = (sli: SliOfAttempt) =>
     8 * Number(hasBeenBad(sli) && !isWorkSucceeding(sli.after)) +
@@ -138,7 +147,11 @@ export function readAttemptWork(
     sinceMs,
     hadRecovered: slis.some(({ hadRecovered }) => hadRecovered),
     slis: slis
-      .map((found) => ({ ...found, isDecisive: found.before.sli.isTrusted || isWeakEnough }))
+      .map((found) => ({
+        ...found,
+        isDecisive: found.before.sli.isTrusted || isWeakEnough,
+        isStarved: isStarved(found.after),
+      }))
       .map((found) => (found.after.sli.isCommand ? { ...found, isContradicted: isAnyStillBad } : found))
       .filter((sli) => sli.isServed || hasBeenBad(sli))
       .sort((a, b) => rankOf(b) - rankOf(a)),

@@ -85,8 +85,9 @@ export function judge(attempt: AttemptReadings, last: AttemptWatch): Judged {
 }
 
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */
-function hasWorsened({ before, after, isServed }: SliOfAttempt, { goal, work, nowMs }: AttemptReadings): boolean {
-  if (!isServed || !after.sli.isTrusted || !isWorkLost(after)) return false;
+function hasWorsened(sli: SliOfAttempt, { goal, work, nowMs }: AttemptReadings): boolean {
+  const { before, after, isServed, isStarved } = sli;
+  if (!isServed || isStarved || !after.sli.isTrusted || !isWorkLost(after)) return false;
   const { unit, workloadId } = after.sli;
   const didJobsWait = unit === 'jobs' && (before.reason === 'stalled' || hasNoReadyReplica(goal.before, workloadId));
   // A consumer that is still starting fails no jobs, so there is no downtime to wait out.

@@ -70,7 +70,7 @@ export function readAttempt(execution: Execution, context: ExecutionContext, hol
     ...readCrashes(plan, goal, watched, scope),
     ...readExits(plan, goal, watched, watch.restarts),
     ...(repairs ? readSideEffects(repairs, topology) : []),
-    ...healthOf(scope, withoutOutdatedRates(withCurrentSignals(goal, context), work), lastEffectAtMs).readings,
+    ...healthOf(scope, withoutOutdatedSymptoms(withCurrentSignals(goal, context), work), lastEffectAtMs).readings,
     ...(goal.workingIds?.length && !work.slis.some(confirmsRepair) ? readNewErrors(goal, scope) : []),
   ];
   const workOf = (workingIds: readonly string[]) =>
@@ -102,11 +102,15 @@ export function readAttempt(execution: Execution, context: ExecutionContext, hol
   };
 }
 
-/** A rate shows failures for a whole window after they have ended. Where counts show the work to be back, they decide. */
-function withoutOutdatedRates(goal: AttemptGoal, { slis }: AttemptWork): AttemptGoal {
+/**
+ * A rate shows failures for a whole window after they have ended, and any stray line prolongs the errors of a log. Where counts
+ * show the work to be back, they decide.
+ */
+function withoutOutdatedSymptoms(goal: AttemptGoal, { slis }: AttemptWork): AttemptGoal {
   const backIds = slis.filter(confirmsRepair).map(({ after }) => after.sli.workloadId);
   const isOutdated = ({ kind, metric, entity, condition }: Signal) =>
     (['traffic-lost', 'counter-started'].includes(kind) ||
+      condition?.type === 'errors-logged' ||
       condition?.key.startsWith('failed-answers/') ||
       metric === 'call.failures' ||
       metric === 'work.errors') &&

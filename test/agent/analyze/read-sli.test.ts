@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { vitalsAt, vitalsBefore } from '../../../agent/analyze/services/readings.ts';
 import { applicationStateOf, slisJudging, slisServedBy } from '../../../agent/analyze/slis/application-state.ts';
 import { readSli } from '../../../agent/analyze/slis/read-sli.ts';
+import { readAttemptWork } from '../../../agent/execute/judge/attempt-work.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../../agent/monitor/topology.ts';
@@ -32,16 +33,18 @@ interface Surroundings {
   readonly depths?: readonly number[];
   /** The worker's counters, by how much they grow with each scrape. */
   readonly tasks?: Record<string, number>;
+  readonly unit?: Sli['unit'];
 }
 
 /** The gateway calls the worker and fills its queue, and the worker needs the broker. */
-function scopeOf(work: Record<string, readonly Phase[]>, { states = {}, depths = [], tasks = {} }: Surroundings = {}) {
+function scopeOf(work: Record<string, readonly Phase[]>, surroundings: Surroundings = {}) {
+  const { states = {}, depths = [], tasks = {}, unit = 'jobs' } = surroundings;
   const monitor = createMonitor({ clusterId: 'test' });
   let nowMs = 0;
   for (const [id, phases] of Object.entries(work))
     for (const [scrape, [, good, bad = 0]] of phases.flatMap((phase) => Array<Phase>(phase[0]).fill(phase)).entries()) {
       nowMs = at(scrape + 1);
-      if (good !== undefined) monitor.work.add(sliOf(id), { fromMs: at(scrape), toMs: nowMs, good, bad });
+      if (good !== undefined) monitor.work.add({ ...sliOf(id), unit }, { fromMs: at(scrape), toMs: nowMs, good, bad });
     }
   for (const [scrape, depth] of [...Array<number>(calm[0]).fill(0), ...depths].entries()) {
     const sample = {
@@ -114,6 +117,32 @@ test.each<[string, Phase[], string]>([
 ])('no work, beside a caller that %s', (_, gateway, reason) => {
   const reading = readSli(scopeOf({ gateway, worker: [calm, [4, 0]] }), sliOf('worker'));
   expect(reading).toMatchObject({ reason, sinceMs: at(20) });
+});
+
+test('retries and the work that is caught up after them are not the usual pace', () => {
+  const { usual } = readSli(
+    scopeOf({
+      worker: [
+        [8, 30],
+        [20, 150, 50],
+        [4, 400],
+        [4, 30],
+      ],
+    }),
+    sliOf('worker'),
+  );
+  expect(15_000 * usual.perMs).toBeCloseTo(30);
+});
+
+// biome-ignore format: one case a line
+test.each<[string, Phase[], boolean]>([
+  ['failed before the plan, so its counts judge', [calm, [8, 0, 30]], true],
+  ['did good work, so the stall is the plan’s doing', [[28, 30]], false],
+])('a server gets no requests after a plan, and its caller %s', (_, gateway, isStarved) => {
+  const context = scopeOf({ gateway, worker: [[24, 30], [4, 0]] }, { states: { broker: stoppedAt(24) }, unit: 'requests' });
+  const goal = { changedIds: ['broker'], workingIds: ['gateway', 'worker'], fixedAtMs: at(24), onsetMs: at(20), badSlis: new Map() };
+  const { slis } = readAttemptWork(goal as never, { telemetry: { analysis: { context } } } as never, at(24));
+  expect(slis.find(({ after }) => after.sli.id === 'worker')).toMatchObject({ after: { reason: 'stalled' }, isStarved });
 });
 
 const change = { onsetMs: at(20), sinceMs: at(24) };

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Observation } from '../../../model/observation.ts';
+import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
 import { type StackSetup, WatchedStack } from '../../fixtures/task-stack/watch.ts';
 import { breakApi, never, offers, policy, restartOf, start } from '../plan/moves-fixture.ts';
 
@@ -162,4 +163,15 @@ test('a dependency whose samples have stopped is no second fault', () => {
   const watched: WatchedStack = new WatchedStack({ policy, countsWork: true, tamper });
   breakApi(watched.run(240), never);
   expect(outcomeOf(untilAction(watched).run(400))?.result).toBe('failed');
+});
+
+test('stray errors in the log do not keep a cure from being confirmed by its counts', () => {
+  const night = new Night({ policy: presetPolicy('ask@2'), approvesAfterMs: 3_000 });
+  breakApi(night.watched, restartOf('api-1'));
+  night.logs.set('api-1', 'ERROR the request failed: connection reset by peer');
+  expect(untilAction(night.watched).actions).toEqual(['instance.restart api-1']);
+  expect(night.watched.records).toContainEqual(
+    expect.objectContaining({ condition: expect.objectContaining({ type: 'errors-logged' }) }),
+  );
+  expect(outcomeOf(night.run(90).watched)).toMatchObject({ result: 'succeeded', verifiedBy: 'work' });
 });
