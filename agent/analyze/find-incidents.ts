@@ -7,7 +7,7 @@ import type { Slo } from '../../model/telemetry/slo.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { activeFeedback } from '../knowledge/feedback-history.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
-import { adviceOf } from '../knowledge/model-advice.ts';
+import { isHarmByModel } from '../knowledge/model-advice.ts';
 import { withEarlierValues } from '../knowledge/model-outputs.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
@@ -125,7 +125,7 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     wasRepaired: (incident) => wasRepaired(agent, incident),
     isAcknowledged: (id) => acknowledgementsOf(agent.knowledge, id).length > 0,
     blamedChangesOf: (id) => likelyChangesOf(agent.knowledge, id),
-    isHarmByModel: (id) => adviceOf(agent.knowledge, id)?.isHarmed === true,
+    isHarmByModel: (id) => isHarmByModel(agent.knowledge, id),
     feedback,
     excused: signalsDismissedByFeedback(analyses, feedback, nowMs),
     monitor: agent.monitor,

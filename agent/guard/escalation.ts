@@ -1,6 +1,7 @@
 import type { PageRecord } from '../../model/alerts/page-record.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { isBlindSpot, isBlindSpotOverdue } from '../knowledge/blind-spots.ts';
 import { withMergedIds } from '../knowledge/incident-queries.ts';
@@ -17,7 +18,7 @@ const sharedPageMs = 2 * 60_000;
 /**
  * The escalation level (from 1) to page for an incident now. Null if the incident is acknowledged or the last page has
  * not timed out.
- * An earlier page does not stand in for a more severe SEV1 or SEV2 page.
+ * An earlier page stands in neither for a more severe SEV1 or SEV2 page, nor for an outage that began after it.
  */
 export function dueEscalationLevel(
   knowledge: Knowledge,
@@ -32,7 +33,9 @@ export function dueEscalationLevel(
   // from the same instant, or from the future after the clock was set back, and pages are ordered by level.
   const handedBackAtMs = acknowledgement?.atMs ?? Number.NEGATIVE_INFINITY;
   const followsHandBack = (atMs: number) => atMs >= handedBackAtMs || (handedBackAtMs > nowMs && atMs <= nowMs);
+  const outageAtMs = newestOutageAtMs(knowledge, id, nowMs);
   const lastPage = raisedPages(knowledge, id)
+    .filter(({ atMs }) => atMs >= outageAtMs)
     .filter(
       (page) =>
         isRecent(page) && followsHandBack(page.atMs) && (page.severity <= severity || !isHighSeverity({ severity })),
@@ -43,6 +46,16 @@ export function dueEscalationLevel(
   const next = (lastPage.rung ?? 1) + 1;
   const level = escalation[next - 1];
   return level !== undefined && Math.abs(nowMs - lastPage.atMs) >= level.afterMs ? next : null;
+}
+
+/** When the latest of an incident's SLIs began to lose most of its work, of those that have done so for long enough to page. */
+function newestOutageAtMs({ incidents, signals }: Knowledge, id: IncidentId, nowMs: number): number {
+  const outages = (incidents.get(id)?.signalIds ?? [])
+    .flatMap((signalId) => signals.get(signalId) ?? [])
+    // A signal that comes and goes is of a fault that its reader knows.
+    .filter(({ kind, severity, flappedMs }) => kind === 'bad-work' && severity === 'critical' && !flappedMs)
+    .filter(({ sinceMs }) => nowMs - sinceMs >= harmPagesAfterMs);
+  return Math.max(...outages.map(({ sinceMs }) => sinceMs));
 }
 
 /** Lost telemetry pages late, and once. A page that is more severe than its incident is about something else. */

@@ -26,6 +26,16 @@ export function repliesOf({ drafts }: Knowledge, id: IncidentId): DatedAdvice[] 
 export const adviceOf = (knowledge: Knowledge, id: IncidentId): DatedAdvice | null =>
   repliesOf(knowledge, id).at(-1) ?? null;
 
+/** Whether the model has found that work is harmed, and no repair has succeeded since. */
+export function isHarmByModel(knowledge: Knowledge, id: IncidentId): boolean {
+  const advice = adviceOf(knowledge, id);
+  if (advice?.isHarmed !== true) return false;
+  return !(knowledge.incidents.get(id)?.decisionIds ?? []).some((decisionId) => {
+    const outcome = knowledge.decisions.get(decisionId)?.outcome;
+    return outcome?.result === 'succeeded' && outcome.verifiedBy === 'work' && outcome.atMs >= advice.atMs;
+  });
+}
+
 /** When the last reply is due for renewal. Null if there is none, or if the model has failed to answer a brief since. */
 export function adviceDueAtMs(knowledge: Knowledge, id: IncidentId): number | null {
   const last = knowledge.drafts.get(id)?.findLast(({ draft }) => draft?.advice !== undefined || draft?.isBrief);

@@ -1,7 +1,6 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { harmLastsMs, type Signal } from '../../../model/signal.ts';
 import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
-import { resultsOfSli } from '../../monitor/command-results.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
 import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
@@ -14,7 +13,7 @@ import {
   withAllCallers,
 } from '../services/service-graph.ts';
 import { showsFault, showsHarm } from '../signals/meaning.ts';
-import { isAlertSymptom, isPushed, isTextSignal } from '../signals/trust.ts';
+import { isAlertSymptom, isPushed } from '../signals/trust.ts';
 import { applicationStateOf, slisJudging } from '../slis/application-state.ts';
 import { isWorkHarmed, readSliOfSignal, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
@@ -27,8 +26,7 @@ import { onsetMsOf } from './timing.ts';
  * Since when an incident has harmed work, or null if it does not now. Severity and paging both rest on this answer,
  * which does not depend on the policy or on any repair.
  * @param signals its raised signals, and the owner's alerts that show the same fault
- * @param isHarmByModel the language model has found that work is harmed. That decides for output that has stopped, and for
- * a measured fault that no SLI shows, but for log text only beside a probe that fails.
+ * @param isHarmByModel the language model has found that work is harmed. The harm then lasts as long as any symptom.
  */
 export function harmSinceMsOf(
   scope: ServiceScope,
@@ -41,10 +39,7 @@ export function harmSinceMsOf(
   const observedSinceMs = Math.min(
     badWorkSinceMs(scope, faults),
     outageSinceMs(scope, faults),
-    onsetMsOf(
-      faults.filter((signal) => isHarmByModel && (signal.kind === 'activity-stopped' || !isTextSignal(signal))),
-    ),
-    isHarmByModel ? failingProbeSinceMs(scope, faults) : Infinity,
+    onsetMsOf(isHarmByModel ? faults : []),
     onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
   );
   // What began before the agent was watching counts from then, so that it has time to start what has crashed.
@@ -56,15 +51,6 @@ export function harmSinceMsOf(
     inheritedSinceMs(scope, tracked),
   );
   return Number.isFinite(sinceMs) ? sinceMs : null;
-}
-
-/** A probe is suspect while counted work looks good, but a count can miss a failure, as an access log does a refused request. */
-function failingProbeSinceMs(scope: ServiceScope, faults: readonly Signal[]): number {
-  const probes = slisBeside(scope, workloadsOf(scope, faults)).flatMap((sli) => resultsOfSli(scope.monitor, sli) ?? []);
-  const failing = probes.flatMap(({ suspicion, failingSinceMs }) =>
-    suspicion === 'missing' ? [] : (failingSinceMs ?? []),
-  );
-  return Math.max(Math.min(...failing), onsetMsOf(faults));
 }
 
 /** Conditions and levels are marked as harm after `harmLastsMs` of it, which may have begun before they were raised. */
