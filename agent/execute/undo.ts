@@ -1,11 +1,12 @@
 import { halfDoneActionAndUndo, settingsOf } from '../../model/actions.ts';
-import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
-import type { Instance } from '../../model/inventory.ts';
+import { isDataStore, workloadHoldsData } from '../../model/cluster/stored-data.ts';
+import { type Instance, isInstanceReady } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isWrittenCommand, isWrittenSetting } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { sizeSetBy } from '../guard/evidence/saturation.ts';
 import { leavesBadVersion } from '../knowledge/rejected-versions.ts';
+import { hasNoReadyReplica, topologyOf } from '../monitor/topology.ts';
 import {
   currentActionSpec,
   currentPlanStep,
@@ -15,6 +16,7 @@ import {
   enterExecutionPhase,
 } from './execution.ts';
 import { experimentAfterFailure } from './experiment/outcome.ts';
+import { isHoldingAction } from './plan-purpose.ts';
 import { finishAfterUndo, finishStoppedExecution } from './record-outcome.ts';
 
 /** Marks the plan as failed and undoes its applied steps, unless an operator has taken over. */
@@ -30,6 +32,12 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
     return;
   }
   if (execution.applied.some((index) => execution.plan.steps[index]!.commits)) {
+    finishAfterUndo(turn, 'not-needed', null);
+    return;
+  }
+  if (hasBroughtStoreBack(turn)) {
+    const kept = templated(phrase('the change is kept, because the data store was down without it'));
+    execution.failure = { ...failure, why: statement('each', { all: [failure.why, kept] }) };
     finishAfterUndo(turn, 'not-needed', null);
     return;
   }
@@ -49,6 +57,20 @@ export function failExecution(turn: ExecutionTransitionContext, failure: Executi
   if (note !== null) execution.failure = { ...failure, why: statement('each', { all: [failure.why, note] }) };
   execution.purpose = 'undo';
   undoNextStep(turn);
+}
+
+/** Whether a data store that had no ready replica runs since the plan. Its undo would be a certain outage, whatever else fails. */
+function hasBroughtStoreBack({ execution: { goal, plan, applied }, context }: ExecutionTransitionContext): boolean {
+  const undoable = plan.steps.filter(({ undo }, index) => undo !== null && applied.includes(index));
+  if (!goal || !context.inventory || undoable.length === 0) return false;
+  // A pause or a cordon must still be lifted.
+  if (undoable.some(({ action }) => isHoldingAction(action))) return false;
+  const now = topologyOf(context.inventory);
+  const isBack = (id: string) =>
+    isDataStore(now.workloads.get(id)) &&
+    hasNoReadyReplica(goal.before, id) &&
+    (now.instancesOfWorkload.get(id)?.some(isInstanceReady) ?? false);
+  return goal.changedIds.some(isBack);
 }
 
 /** The applied settings after which a command has succeeded. It may have built on them, and it can be neither undone nor repeated. */

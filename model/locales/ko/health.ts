@@ -11,6 +11,8 @@ export const healthTexts = {
   '{0} has restarted {1} times since the change': '{0} 인스턴스가 변경 이후 {1}번 재시작되었습니다',
   'the work had recovered before the action began': '조치를 시작하기 전에 작업이 이미 회복되었습니다',
   'a second fault hides the result, so the change is kept: {0}': '다른 장애로 결과를 알 수 없어 변경을 유지합니다: {0}',
+  'the change is kept, because the data store was down without it':
+    '이 변경이 없을 때 데이터 저장소가 중단되어 있었으므로 변경을 유지합니다',
   'the rollback is kept, because its undo would deploy the bad version again':
     '되돌리면 문제가 있는 버전이 다시 배포되므로 롤백을 유지합니다',
   'this brings back {0}, which {1} found to be bad; to run it anyway, deploy it yourself':

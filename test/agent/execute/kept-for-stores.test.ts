@@ -19,3 +19,22 @@ test.each([
   run.succeed().given(reads(false)).poll(61_000).facts();
   expect(run.sent).toEqual(calls);
 });
+
+test.each([
+  ['broker', 'down', ['apply s1']],
+  ['broker', 'ready', ['apply s1', 'undo s1']],
+  ['worker', 'down', ['apply s1', 'undo s1']],
+] as const)('a failed change of %s, which was %s before and runs now, makes the calls %j', (id, was, calls) => {
+  const scaleTo = (replicas: number) =>
+    ({ name: 'workload.scale', target: { kind: 'workload', id }, params: { to: replicas } }) as const;
+  const instances = testCluster().instances.map((instance) => ({ ...instance, ready: was === 'ready' }));
+  const run = new SteppedExecution(planOf([{ action: scaleTo(3), undo: scaleTo(2) }]), {
+    inventory: testCluster({ instances }),
+  });
+  run
+    .succeed()
+    .given({ ...reads(false), inventory: testCluster() })
+    .poll(61_000)
+    .facts();
+  expect(run.sent).toEqual(calls);
+});
