@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline/promises';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { version } from '../../api/version.ts';
 import { cliCommands } from '../../cli/commands/index.ts';
 import { gettingStartedCommands, helpGroupHeadings, helpGroupOf } from '../../cli/help-groups.ts';
 import { type CliHost, runCommandLine } from '../../cli/program.ts';
+import { builtInIntegrations } from '../../daemon/integrations.ts';
 import type { AgentRecord } from '../../model/record.ts';
 import { testControlRecord } from '../agent/knowledge/records.ts';
 import { recordsAfterApproval, recordsUntilApproval } from '../views/records.ts';
@@ -302,12 +302,21 @@ test("the process exits with the command's exit code", () => {
 test('Ctrl-C at a prompt ends the program with 130, and is not reported as a bug', async () => {
   const stderr = Object.assign(new PassThrough(), { isTTY: true });
   const stdin = Object.assign(new PassThrough(), { isTTY: true });
-  const ask = async () => {
-    const lines = createInterface({ input: stdin, output: stderr });
-    const answer = lines.question('Which? ');
-    stdin.write('\u0003');
-    return [await answer] as never;
-  };
+  stderr.on('data', (text) => String(text).includes('> ') && stdin.write('\u0003'));
   const host = { stdin, stdout: new PassThrough(), stderr, env: {}, cwd: () => bench.folder };
-  expect(await runCommandLine(['init'], host as unknown as CliHost, ask)).toBe(130);
+  expect(await runCommandLine(['playbook', 'new'], host as unknown as CliHost, async () => builtInIntegrations)).toBe(
+    130,
+  );
+});
+
+test('any other aborted operation is not taken for Ctrl-C', async () => {
+  const host = {
+    stdin: new PassThrough(),
+    stdout: new PassThrough(),
+    stderr: new PassThrough(),
+    env: {},
+    cwd: () => bench.folder,
+  };
+  const aborted = () => Promise.reject(new DOMException('The operation was aborted', 'AbortError'));
+  await expect(runCommandLine(['init'], host as unknown as CliHost, aborted)).rejects.toThrow('was aborted');
 });
