@@ -5,17 +5,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { commandHash } from '../config/commands/acceptance.ts';
 import type { CommandKind } from '../config/commands/schema.ts';
-import { median, sum } from '../model/statistics.ts';
-import { minuteMs } from '../model/time.ts';
 import { startAgentIn } from '../test/e2e/fixture/approving-owner.ts';
 import { startPrivateDockerEngine } from '../test/e2e/fixture/private-docker-engine.ts';
 import { buildBusyboxImage, busyboxImage } from '../test/servers/busybox-image.ts';
+import { measureCommandCost } from './command-cost.ts';
 import { type BenchRow, goalRow } from './pair.ts';
 
 const coresMax = 0.05;
 const containers = 10;
-/** For the agent to read the file, and to take its healthy outputs. */
-const settleMs = 20_000;
 
 /** Each starts a few small programs. A real client, such as `psql`, costs more. */
 const typical = {
@@ -29,12 +26,6 @@ function entriesOf(kind: CommandKind, { count, script }: { count: number; script
     const entry = { name: `${kind}-${index}`, workload: `app${index}`, purpose: 'a load', exec: ['sh', '-c', script] };
     return { ...entry, accepted: { by: 'bench', at: new Date().toISOString(), hash: commandHash({ kind, entry }) } };
   });
-}
-
-/** With the children that it has reaped. A shim reaps each command. */
-function cpuMsOf(pid: string | number): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
-  return 10 * sum(fields.slice(11, 15).map(Number));
 }
 
 /** The private engine, its containerd and its shims are alone in their network namespace. */
@@ -67,7 +58,7 @@ export async function benchCommands(rounds = 3): Promise<BenchRow[]> {
     const options = labels.flatMap((label) => ['--label', `com.docker.compose.${label}`]);
     docker('run', '-d', '--network', 'none', '--name', `app${index}`, ...options, busyboxImage, 'sleep', '1000000');
   }
-  const engine = engineProcesses(socketPath);
+  const enginePids = engineProcesses(socketPath);
   const write = (name: string, content: object) => writeFileSync(join(folder, name), JSON.stringify(content));
   const integrations = [{ kind: 'docker', socketPath, label: 'com.docker.compose.project=bench' }];
   const files = { policy: 'policy.yaml', commands: 'commands.yaml' };
@@ -77,36 +68,9 @@ export async function benchCommands(rounds = 3): Promise<BenchRow[]> {
   const agent = await startAgentIn(folder, join(import.meta.dirname, '../cli/main.ts'));
   opened.defer(async () => void (await agent.stop()));
   const file = Object.entries(typical).map(([kind, one]) => [kind, entriesOf(kind as CommandKind, one)]);
-  const coresWith = async (commands: object) => {
-    write('commands.yaml', commands);
-    await sleep(settleMs);
-    const read = () => ({ agent: cpuMsOf(agent.pid), engine: sum(engine.map(cpuMsOf)) });
-    const before = read();
-    await sleep(minuteMs);
-    const after = read();
-    return { agent: (after.agent - before.agent) / minuteMs, engine: (after.engine - before.engine) / minuteMs };
-  };
-  const pairs: Record<'on' | 'off', { agent: number; engine: number }>[] = [];
-  while (pairs.length < rounds) pairs.push({ on: await coresWith(Object.fromEntries(file)), off: await coresWith({}) });
+  const setCommands = (isOn: boolean) => write('commands.yaml', isOn ? Object.fromEntries(file) : {});
+  const cost = await measureCommandCost({ agentPid: agent.pid, enginePids, setCommands, wait: sleep }, rounds);
   if (Number(docker('exec', 'app0', 'sh', '-c', 'wc -l </tmp/runs')) < 4 * rounds)
     throw new Error('the probes have not run at their interval');
-  const row = (name: string, cores: number[]) => goalRow(`commands: ${name}`, 'cores', median(cores), coresMax, rounds);
-  return [
-    row(
-      'added in all',
-      pairs.map(({ on, off }) => on.agent + on.engine - off.agent - off.engine),
-    ),
-    row(
-      'added in the agent',
-      pairs.map(({ on, off }) => on.agent - off.agent),
-    ),
-    row(
-      'added in the engine and the containers',
-      pairs.map(({ on, off }) => on.engine - off.engine),
-    ),
-    row(
-      'the whole agent and engine, with the commands',
-      pairs.map(({ on }) => on.agent + on.engine),
-    ),
-  ];
+  return Object.entries(cost).map(([name, cores]) => goalRow(`commands: ${name}`, 'cores', cores, coresMax, rounds));
 }

@@ -10,12 +10,14 @@ import { draftStackCommands } from './draft-commands.ts';
 import { serveHostileModel } from './hostile-model.ts';
 import { parseTrialOptions, type TrialOptions, trialUsage } from './options.ts';
 import { playBaseline } from './play-baseline.ts';
+import { playCost } from './play-cost.ts';
 import { playPlacebo } from './play-placebo.ts';
 import { playShellBaseline } from './play-shell-baseline.ts';
 import { playHealthy, playUnattended } from './play-unattended.ts';
 import type { Reach, ReachJob } from './replay-process.ts';
 import {
   baselineReport,
+  costReport,
   draftReport,
   placeboReport,
   type Report,
@@ -85,14 +87,9 @@ function playLive(options: TrialOptions): Promise<void> {
     );
   if (options.program) process.env.HOMEOSTAT_TEST_PROGRAM = options.program;
   else if (!existsSync(join(packageRoot(), 'dist'))) throw new Error('trials run the built product; run npm run build');
-  if (options['draft-commands']) {
-    const trials = [...new Map(options.trials.map((trial) => [trial.stack.name, trial])).values()];
-    return playAll(
-      { ...options, trials: trials.map((one) => ({ ...one, id: one.stack.name })) },
-      draftReport,
-      draftStackCommands,
-    );
-  }
+  const stacks = [...new Map(options.trials.map((one) => [one.stack.name, { ...one, id: one.stack.name }])).values()];
+  if (options['draft-commands']) return playAll({ ...options, trials: stacks }, draftReport, draftStackCommands);
+  if (options.cost) return playAll({ ...options, trials: stacks, jobs: 1 }, costReport, playCost);
   if (placebo)
     return playAll(options, placeboReport, (trial, playing) => playPlacebo(trial, playing).then(scorePlacebo));
   return playAll(options, unattendedReport, async (trial, playing) => {

@@ -23,6 +23,7 @@ export const trialUsage = `usage: npm run bench -- faults [--sealed] [STACK...] 
   --live --unattended [--policy NAME] [--keep FOLDER] [--lead-in SECONDS] [--minutes N] [--without-prometheus]
       [--learn] [--looks] [--llm PROVIDER [--model NAME] | --hostile-model] [--approve-when-paged [--second-time]] [--commands] [--program FILE]
   --live --draft-commands --llm PROVIDER [--model NAME] [--looks]
+  --live --unattended --commands --cost
   --live --unattended --baseline nothing|plain
   --live --unattended --baseline shell --llm URL --model NAME
   --live --placebo [--keep FOLDER] [--lead-in SECONDS]`;
@@ -35,6 +36,7 @@ const flags = {
   harmful: { type: 'string' },
   incurable: { type: 'string' },
   commands: { type: 'boolean' },
+  cost: { type: 'boolean' },
   'draft-commands': { type: 'boolean' },
   program: { type: 'string' },
   live: { type: 'boolean' },
@@ -62,6 +64,7 @@ const flags = {
 const liveFlags = [
   'baseline',
   'commands',
+  'cost',
   'draft-commands',
   'program',
   'keep',
@@ -110,6 +113,7 @@ export function parseTrialOptions(argv: readonly string[]) {
     if (live && values[name]) throw new Error(`--${name} is only for replays; leave out --live`);
   if (values['second-time'] && !values['approve-when-paged'])
     throw new Error('--second-time needs --approve-when-paged');
+  if (values.cost && !values.commands) throw new Error('--cost needs --commands');
   if (values['hostile-model'] && (values['stored-replies'] || values.llm))
     throw new Error('--hostile-model goes with no other model');
   if (baseline === 'shell' && !(values.model && URL.canParse(values.llm ?? '')))

@@ -55,6 +55,14 @@ export const draftReport = (rows: Scored<Readonly<Record<string, string | number
   ),
 });
 
+export const costReport = (rows: Scored<Readonly<Record<string, number>>>): Report => ({
+  json: rows.map(({ trial, score }) => ({ stack: trial.id, ...score })),
+  text: tableText(
+    ['stack', 'cores added', 'in the agent', 'in the engine', 'agent and engine in all', 'load'],
+    rows.map(({ trial, score }) => [trial.id, ...Object.values(score).map((figure) => figure.toFixed(3))]),
+  ),
+});
+
 export function unattendedReport(rows: Scored<UnattendedScore>): Report {
   const json = [...Map.groupBy(rows, ({ trial }) => trial.stack.name)].map(([stack, group]) => {
     const cases = group.map(({ trial, score }) => ({ ...score, set: trial.set }));
