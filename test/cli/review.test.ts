@@ -379,6 +379,12 @@ describe('review in a terminal', () => {
     expect([kiln.ran, screen]).toEqual([ran, expect.stringContaining(`next: homeostat ${next}`)]);
   });
 
+  test('effects and causes are shown in words', async () => {
+    const repairs = [entry('cool', 'cool', { effects: ['releases'], for: ['pool-exhausted'] })];
+    const { screen } = await (await kilnWith({ commands: { repairs }, config: settledRole })).answer([]);
+    expect(screen).toMatch(/Effects +it lets work go on that was held back.*Offered for +pool exhausted/s);
+  });
+
   test('a long script is shown whole within the terminal', async () => {
     const script = `for pot in $(kilnctl ls); do\n  kilnctl fire '${'hot '.repeat(40)}' "$pot" ${'x-'.repeat(70)}\ndone`;
     const kiln = await kilnWith({

@@ -75,15 +75,26 @@ export function deletionClaim({ kind, entry }: ListedCommand): string | undefine
 
 /** The keys that have a row of their own. Any other is shown as it is written, so that a new key is never hidden. */
 const described = `name workload purpose creates deletes credentials draftedBy accepted declined exec container user
-  timeout every once params undo advice instances effects steps keptFrom measured`.split(/\s+/);
+  timeout every once params undo advice instances effects for steps keptFrom measured`.split(/\s+/);
+
+const effectTexts: Record<NonNullable<Repair['effects']>[number], string> = {
+  interrupts: phrase('it interrupts work'),
+  stops: phrase('it stops work until it is undone'),
+  restricts: phrase('it holds work back'),
+  releases: phrase('it lets work go on that was held back'),
+  'destroys-state': phrase('it destroys data'),
+  costs: phrase('it costs money'),
+};
 
 function effectsText(effects: Repair['effects']): string {
   if (effects === undefined) return t`not stated, so it is taken to interrupt work`;
-  return t`${effects.join(', ') || t`it interrupts nothing`} (as its author claims)`;
+  const texts = effects.map((effect) => translated(effectTexts[effect]));
+  return t`${texts.join(', ') || t`it interrupts nothing`} (as its author claims)`;
 }
 
 function detailRows({ kind, entry }: ListedCommand): Row[] {
   const { params = {}, undo, advice, every, instances, effects } = entry as Partial<Repair> & { every?: number };
+  const { for: causes = [] } = entry as Partial<Repair>;
   const { timeout, credentials = {} } = entry;
   const rest = Object.entries(writtenEntry(entry)).filter(([key]) => !described.includes(key));
   const timing = [
@@ -104,6 +115,7 @@ function detailRows({ kind, entry }: ListedCommand): Row[] {
           : t`all that run`,
     ],
     [t`Effects`, kind === 'repairs' ? effectsText(effects) : undefined],
+    [t`Offered for`, causes.map((cause) => cause.replaceAll('-', ' ')).join(', ') || undefined],
     [t`Timing`, timing.join(', ') || undefined],
     [t`Undo`, kind === 'repairs' ? (undo ?? t`none`) : undefined],
     [t`Advice`, advice && (advice === 'ask' ? t`ask first` : t`may run unattended`)],

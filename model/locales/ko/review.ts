@@ -9,6 +9,13 @@ export const reviewTexts = {
   'Trying it once.': '한 번 시험합니다.',
   'all that run': '실행 중인 전체',
   'not stated, so it is taken to interrupt work': '명시되지 않아 작업을 중단시키는 것으로 간주합니다',
+  'it interrupts work': '작업을 중단시킴',
+  'it stops work until it is undone': '되돌릴 때까지 작업을 멈춤',
+  'it holds work back': '작업을 보류시킴',
+  'it lets work go on that was held back': '보류된 작업을 다시 진행시킴',
+  'it destroys data': '데이터를 파괴함',
+  'it costs money': '비용이 발생함',
+  'Offered for': '제안 대상',
   'it interrupts nothing': '아무것도 중단시키지 않음',
   'Review the drafts now? Nothing runs before you accept it.':
     '지금 초안을 검토할까요? 수락하기 전에는 아무것도 실행되지 않습니다.',
