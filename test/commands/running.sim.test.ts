@@ -150,7 +150,7 @@ describe('a probe', () => {
   test.each([
     ['fails', true, failed, 1],
     ['fails', false, failed, 0],
-    ['passes', true, passed, 0],
+    ['passes', true, passed, 1],
   ])('that %s beside good counts and a logged fault, with harm by the model: %s', async (_, harmed, result, pages) => {
     let night!: Commanded;
     startWithModel([{ harmed, choices: [] }], {}, {}, (all) => {
