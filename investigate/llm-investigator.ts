@@ -109,7 +109,7 @@ export class LlmInvestigator {
     const result = await this.converse({
       system: (form) => investigationSystemPrompt(request, form),
       user: (form, bytesMax) => investigationUserPrompt(request, form, bytesMax),
-      tool: this.readTool(request.look, request.isBlind ? diagnosisTools : []),
+      tool: this.readTool(request.look, { withheld: request.isBlind ? diagnosisTools : [] }),
       replySchema: request.takesCommand ? replySchemaWithCommand : investigatorReplySchema,
       isValid: (text) => parseInvestigatorReply(text) !== undefined,
       allowed: request.allowed,
@@ -121,13 +121,19 @@ export class LlmInvestigator {
     return { ...result, reply: { text: withoutSecrets(result.reply.text) }, ...(command && { command }) };
   }
 
-  readTool(look: LlmInvestigationRequest['look'], withheld: readonly ToolName[] = []): LlmConversation['tool'] {
+  readTool(
+    look: LlmInvestigationRequest['look'],
+    {
+      withheld = [],
+      startsWithBrief = false,
+    }: { readonly withheld?: readonly ToolName[]; readonly startsWithBrief?: boolean } = {},
+  ): LlmConversation['tool'] {
     const { investigate, engineQuestions = [], optedIn } = this.access;
     const offered = toolsForModel(
       { isDetailed: Boolean(investigate), mayInspect: investigate === 'always' },
       optedIn,
     ).filter((tool) => !withheld.includes(tool));
-    return combinedReadTool(offered, engineQuestions, look);
+    return combinedReadTool(offered, engineQuestions, look, startsWithBrief);
   }
 
   /** Runs one tool loop. The text of the reply is not redacted. */

@@ -4,6 +4,7 @@ import {
   investigationToolParameters,
   investigationTools,
   type ToolName,
+  toolsInBrief,
 } from '../model/investigation/investigation-tools.ts';
 import { argumentsSchemaOfTool, type ToolCall } from '../views/answers/tool-call.ts';
 import type { LlmConversation } from './llm/turns.ts';
@@ -13,16 +14,20 @@ import { formatToolResult } from './prompts.ts';
  * Exposes all read tools as one tool with an enum parameter, because fifteen definitions would fill half of a 4k
  * context.
  * @param engineQuestions descriptions of the queries that the configured engines support
+ * @param hasBrief the model has read a brief, so the tools that it sums up are only named
  */
 export function combinedReadTool(
   offered: readonly ToolName[],
   engineQuestions: readonly string[],
   runTool: (call: ToolCall) => Promise<InvestigationToolCall>,
+  hasBrief: boolean,
 ): LlmConversation['tool'] {
-  const lines = offered.map((name) => {
+  const described = offered.filter((name) => !(hasBrief && toolsInBrief.includes(name)));
+  const lines = described.map((name) => {
     const questions = name === 'engine' ? engineQuestions.join('; ').slice(0, engineCharsMax) : '';
     return `${name}: ${[investigationTools[name].means, questions].filter(Boolean).join('; ')}`;
   });
+  if (described.length < offered.length) lines.push('The others show at length what the brief sums up.');
   const taken = new Set<string>(offered.flatMap((name) => investigationTools[name].takes));
   const parameters = Object.entries(investigationToolParameters)
     .filter(([name]) => taken.has(name))

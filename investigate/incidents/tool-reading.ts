@@ -1,6 +1,6 @@
-import { readBriefReply } from '../../agent/plan/model/reply.ts';
+import { entityNamed, readBriefReply } from '../../agent/plan/model/reply.ts';
 import { explanationText, type ModelRequest, requestOf } from '../../agent/plan/model/request.ts';
-import { noIncident } from '../../model/entity.ts';
+import { type EntityRef, noIncident } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { InvestigationToolCall, LlmUsage, ToolFact } from '../../model/investigation/investigation.ts';
 import { investigationTools, isObjectTool } from '../../model/investigation/investigation-tools.ts';
@@ -68,8 +68,8 @@ export class ToolReading {
     const mayBeCorrected = question.refused === undefined && question.stepKinds?.includes('menu');
     const steps = Math.max(left.steps - correctionSteps, Math.ceil(left.steps * firstShare));
     const allowed = mayBeCorrected ? { ...left, steps, tokens: left.tokens * firstShare } : left;
-    const tool = consultant.readTool((call) => this.#look(call));
     const startsWithBrief = question.tools === 'beside-brief';
+    const tool = consultant.readTool((call) => this.#look(withFullName(call, question.subjects)), { startsWithBrief });
     const result = await consultant.converse({
       system: (form) => request.system + toolsPrompt(form, allowed.steps, startsWithBrief),
       user: (_, bytesMax) => this.#opening(request, bytesMax),
@@ -151,13 +151,19 @@ export class ToolReading {
   }
 }
 
+/** The brief shortens names. */
+function withFullName(call: ToolCall, subjects: readonly EntityRef[]): ToolCall {
+  const entity = call.entity === undefined ? undefined : entityNamed(call.entity, subjects);
+  return entity !== undefined && !call.entity?.includes('/') ? { ...call, entity: entity.id } : call;
+}
+
 function eachBudget(of: (what: keyof LlmUsage) => number): LlmUsage {
   return { steps: of('steps'), tokens: of('tokens'), cost: of('cost'), timeMs: of('timeMs') };
 }
 
 function toolsPrompt({ offersTools, rejected }: PromptOptions, steps: number, hasBrief: boolean): string {
   const use = hasBrief
-    ? 'If the brief shows the cause, answer at once, since the fault lasts while you read. Otherwise use the tool look, which needs no approval, with all your calls in one turn.'
+    ? 'If the brief shows the cause and its cure, answer at once, since the fault lasts while you read. Use the tool look, which needs no approval, only for a fact that would change your answer, with all your calls in one turn.'
     : 'Use the tool look until you know the cause.';
   const turn = offersTools
     ? `${use} You have ${steps} turns at most, each with up to ${callsPerStepMax} calls.`

@@ -156,6 +156,13 @@ export const investigationToolNames = Object.keys(table) as readonly ToolName[];
 /** The configured model is offered these only with `llm.investigate`. */
 export const isObjectTool = (tool: ToolName): boolean => tool === 'object' || tool === 'objects' || tool === 'file';
 
+/** The brief sums up what these show, so their names say enough beside one. */
+export const toolsInBrief: readonly ToolName[] = [
+  ...(['incidents', 'anomalies', 'series', 'inventory', 'map', 'events', 'traces', 'journal', 'forecasts'] as const),
+  ...(['changes', 'similar', 'playbooks', 'runbooks', 'settings', 'dependencies'] as const),
+  ...(['processes', 'connections', 'space', 'growth'] as const),
+];
+
 /** The tools that a model is offered. `mayInspect` needs `llm.investigate: always` or `scan --explain`. */
 export function toolsForModel(
   access: { readonly isDetailed: boolean; readonly mayInspect: boolean },

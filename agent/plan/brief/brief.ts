@@ -22,6 +22,7 @@ import { metricsSection } from './metrics-section.ts';
 import { periodsOfBrief } from './periods.ts';
 import { oneLine, quoted } from './quote.ts';
 import type { BriefScope, Fact } from './scope.ts';
+import { type ShortNames, shortNamesOf } from './short-names.ts';
 import type { BriefSources } from './sources.ts';
 import { signalsOf, workloadsConcernedBy } from './subjects.ts';
 import { workSection } from './work-section.ts';
@@ -54,6 +55,8 @@ interface Section {
   readonly write: (scope: BriefScope) => Fact[];
   /** Stands in for its facts if it has none. With null, the section is then left out. */
   readonly empty: string | null;
+  /** A command may be written from its values, so only the names that begin a line are shortened. */
+  readonly isExact?: true;
 }
 
 const sections: readonly Section[] = [
@@ -64,24 +67,26 @@ const sections: readonly Section[] = [
     write: workloadsSection,
     empty: 'None.',
   },
-  { heading: 'CHANGES', chars: 2_400, write: changesSection, empty: 'No change is recorded.' },
-  { heading: 'METRICS THAT MOVED MOST', chars: 1_900, write: metricsSection, empty: 'None is known to have moved.' },
+  { heading: 'CHANGES', chars: 2_400, write: changesSection, empty: 'No change is recorded.', isExact: true },
+  { heading: 'METRICS THAT MOVED MOST', chars: 1_600, write: metricsSection, empty: 'None is known to have moved.' },
   {
     heading: 'LOGS (one sample of each template that has changed)',
     chars: 3_000,
     write: logsSection,
     empty: 'No template is known to have changed.',
+    isExact: true,
   },
   {
     heading: 'THE OWNER’S PROBES, INSPECTIONS AND GAUGES (⏎ ends a line of output)',
     chars: 6_000,
     write: commandsSection,
     empty: null,
+    isExact: true,
   },
-  { heading: 'INSIDE THE REPLICAS', chars: 1_700, write: insideSection, empty: 'No inspection is available.' },
-  { heading: containersHeading, chars: 2_400, write: containersSection, empty: null },
-  { heading: filesHeading, chars: filesChars, write: filesSection, empty: null },
-  { heading: 'HISTORY', chars: 4_000, write: historySection, empty: 'Nothing has been tried.' },
+  { heading: 'INSIDE THE REPLICAS', chars: 1_400, write: insideSection, empty: 'No inspection is available.' },
+  { heading: containersHeading, chars: 2_400, write: containersSection, empty: null, isExact: true },
+  { heading: filesHeading, chars: filesChars, write: filesSection, empty: null, isExact: true },
+  { heading: 'HISTORY', chars: 4_000, write: historySection, empty: 'Nothing has been tried.', isExact: true },
 ];
 
 /**
@@ -110,7 +115,8 @@ function write(agent: BriefSources, request: BriefRequest, sizes: readonly numbe
 function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: readonly number[]): BriefForms {
   if (scope.workloadIds.length === 0 && !(scope.incident && scope.mayRead(scope.incident.entity)))
     return { text: 'There is no workload that you may read.\n', menu: [], shorter: [] };
-  const opening = openingOf(scope);
+  const { prefix, shorten } = shortNamesOf(scope);
+  const opening = openingOf(scope, prefix);
   const { lines, menu } = menuSection(scope, entries);
   const written = sections
     .map((section) => ({
@@ -130,8 +136,8 @@ function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: rea
   const inPlace = kept.flatMap((facts) => facts.toSorted((a, b) => (a.place ?? 0) - (b.place ?? 0)));
   const whole = kept.map((facts) => facts.map((fact) => ({ ...fact, number: 1 + inPlace.indexOf(fact) })));
   const textOf = (shown: readonly (readonly NumberedFact[])[], menuLines: readonly string[]) => {
-    const closing = menuLines.length > 0 ? [menuHeading, ...menuLines] : [];
-    const parts = [opening, ...written.map((section, index) => linesOf(section, shown[index] ?? [])), closing];
+    const closing = menuLines.length > 0 ? [menuHeading, ...menuLines.map(shorten)] : [];
+    const parts = [opening, ...written.map((section, index) => linesOf(section, shown[index] ?? [], shorten)), closing];
     return `${parts.flatMap((part) => (part.length > 0 ? part.join('\n') : [])).join('\n\n')}\n`;
   };
   const text = textOf(whole, lines);
@@ -146,15 +152,20 @@ function writeForms(scope: BriefScope, entries: readonly MenuEntry[], sizes: rea
 
 type NumberedFact = Fact & { readonly number: number };
 
-function linesOf(section: Section & { readonly facts: readonly Fact[] }, shown: readonly NumberedFact[]): string[] {
-  const { heading, facts, empty } = section;
+function linesOf(
+  section: Section & { readonly facts: readonly Fact[] },
+  shown: readonly NumberedFact[],
+  shorten: ShortNames['shorten'],
+): string[] {
+  const { heading, facts, empty, isExact } = section;
+  const short = (text: string) => (isExact ? text.replace(/^.*?(: |$)/, shorten) : shorten(text));
   const leftOut = facts.length - shown.length;
   if (shown.length === 0 && empty === null) return [];
   return [
     heading,
     ...shown
       .toSorted((a, b) => a.number - b.number)
-      .flatMap((one) => [`[${one.number}] ${one.text}`, ...(one.block ?? [])]),
+      .flatMap((one) => [`[${one.number}] ${short(one.text)}`, ...(one.block ?? [])]),
     ...(facts.length === 0 && empty ? [empty] : []),
     ...(leftOut > 0 ? [`(${leftOut} less important ${leftOut === 1 ? 'line is' : 'lines are'} left out)`] : []),
   ];
@@ -192,7 +203,7 @@ function safeLine(text: string): string {
   return line.length > lineCharsMax ? `${line.slice(0, lineCharsMax).toWellFormed()}…` : line;
 }
 
-function openingOf(scope: BriefScope): string[] {
+function openingOf(scope: BriefScope, prefix: string): string[] {
   const { incident, monitor, workloadIds, topology, nowMs, onsetMs, before, now } = scope;
   const applications = new Set(workloadIds.map((id) => applicationOf(monitor, id)));
   const others = topology.inventory.workloads.filter(
@@ -215,6 +226,7 @@ function openingOf(scope: BriefScope): string[] {
       ? `The agent has watched for only ${span(watchedMs)}, so it does not know when the fault began${onsetMs < nowMs - watchedMs ? `; it guesses ${ago(scope, onsetMs)}` : ''}. The past is what the engine and the metrics server have kept, so a change may be missing, and "before" may be unknown or a part of the fault.`
       : `The first symptom began ${ago(scope, onsetMs)}.`,
     `A→B compares before (${span(nowMs - before.fromMs)} to ${ago(scope, before.toMs)}) with now (the last ${span(nowMs - now.fromMs)}). A single value has not changed, and ? was not measured.`,
+    prefix !== '' && `Names are mostly written without their prefix ${scope.quote(prefix, 70)}`,
     others.length > 0 && `${others.length} workloads are left out, as less relevant or as another team's.`,
     !scope.mayInspect &&
       'The values of settings, the inspections and some metrics are left out: they need the right to inspect.',

@@ -181,10 +181,12 @@ export function withValues(
   return { action, target, value, values };
 }
 
-/** Finds an entity by its key or id, or by the end of its id if only one has that, such as `api` for `shop/api`. */
+/** Finds an entity by its key or id, or by the end of its id: `api` is `shop/api` beside `shop/admin-api`, but not beside `blog/api`. */
 export function entityNamed(given: string, subjects: readonly EntityRef[]): EntityRef | undefined {
   const name = given.trim().replace(/^(workload|instance)\//, '');
   const exact = subjects.find((entity) => entityKey(entity) === given.trim()) ?? subjects.find(({ id }) => id === name);
   const shortened = subjects.filter(({ id }) => id.endsWith(`/${name}`) || id.endsWith(`-${name}`));
-  return exact ?? (new Set(shortened.map(entityKey)).size === 1 ? shortened[0] : undefined);
+  const prefixOf = ({ id }: EntityRef) => id.slice(0, -name.length);
+  const nearest = shortened.filter((one) => shortened.every((other) => prefixOf(other).startsWith(prefixOf(one))));
+  return exact ?? (new Set(nearest.map(entityKey)).size === 1 ? nearest[0] : undefined);
 }

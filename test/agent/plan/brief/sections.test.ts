@@ -322,3 +322,14 @@ test('a menu with too many notes keeps those of the repairs that run unattended'
   const { text } = new Shop().run(60).open().brief({ menu });
   expect(['M1', 'M19', 'M20'].filter((id) => text.includes(`Note on ${id}:`))).toEqual(['M1', 'M20']);
 });
+
+test.each(['shop/', 'shop-'])('names are written without the prefix %s, but quoted text stays exact', (prefix) => {
+  const shop = new Shop();
+  for (const name of ['web', 'admin-web']) shop.add(prefix + name);
+  shop.report().run(600).open();
+  shop.run(60, () => [logged(`${prefix}web-1`, `ERROR no answer from ${prefix}admin-web`)]);
+  const { text } = shop.brief({ workloadIds: [`${prefix}web`, `${prefix}admin-web`] });
+  expect(text).toContain(`without their prefix ${prefix}\n`);
+  expect(text).toMatch(/\] admin-web: 1 of 1 ready/);
+  expect(text).toMatch(new RegExp(`\\] web NEW.*no answer from ${prefix}admin-web`));
+});

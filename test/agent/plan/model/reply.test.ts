@@ -1,5 +1,5 @@
 import { assert, expect, test } from 'vitest';
-import { briefReplySchema, readBriefReply } from '../../../../agent/plan/model/reply.ts';
+import { briefReplySchema, entityNamed, readBriefReply } from '../../../../agent/plan/model/reply.ts';
 import { reportOf } from '../../../../investigate/incidents/report.ts';
 import type { BriefQuestion } from '../../../../model/plans/brief.ts';
 
@@ -105,4 +105,17 @@ test('no item of a list in the schema ends in free text, and each form of a step
   for (const form of [properties.harmful.items, properties.values.items, ...steps])
     expect(Object.values(form.properties).at(-1)).toHaveProperty('enum');
   expect(new Set(steps.map((form) => Object.keys(form.properties)[0])).size).toBe(steps.length);
+});
+
+test.each([
+  [['shop-api', 'shop-admin-api'], 'shop-api'],
+  [['shop/admin-api', 'shop/api'], 'shop/api'],
+  [['shop/api', 'blog/api'], undefined],
+])('among %j, the name api means %s', (ids, id) => {
+  expect(
+    entityNamed(
+      'api',
+      ids.map((one) => ({ kind: 'workload', id: one })),
+    )?.id,
+  ).toBe(id);
 });
