@@ -73,7 +73,7 @@ export function incidentCard(
   const state = stateOf(incident, decision);
   const [impact] = impacts;
   const level = impact?.level === 'critical' || severity <= 2 ? 'critical' : 'warning';
-  const headline = escapeForDisplay(impact?.title ?? incidentTitle(knowledge, incident), 200);
+  const headline = escapeForDisplay(incidentTitle(knowledge, incident), 200);
   const { written } = decision ? optionalWrittenField(sources, decision) : {};
   const message: ChatMessage = {
     title: dotted(
@@ -86,7 +86,7 @@ export function incidentCard(
     facts: [
       ...(summary ? summaryFacts(summary, explainingKeys) : briefingFacts(briefing)),
       ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
-      ...(summary && decision === null && !step?.helps ? summaryFacts(summary, ['next']) : []),
+      ...(summary && decision === null && step === undefined ? summaryFacts(summary, ['next']) : []),
       ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId, summary)),
       ...peopleFacts(knowledge, incident),
       ...silenceFacts(sources, incident),

@@ -9,6 +9,9 @@ import type { RereadConfig, ReviewedFiles } from './reviewed/reviewed-files.ts';
 import type { AgentFaultTracker } from './self-fault.ts';
 import type { TimeSource } from './system-clock.ts';
 
+/** A message for the agent's own output. */
+export type Announcement = Pick<Notification, 'kind' | 'raisedAtMs' | 'note'>;
+
 export interface DaemonOptions extends AgentFiles {
   readonly config: Config;
   readonly logger: Logger;
@@ -23,7 +26,7 @@ export interface DaemonOptions extends AgentFiles {
   /** Shadow mode: runs alongside the active agent for comparison, without actions or notifications. */
   readonly shadows?: boolean;
   /** Gets each page, notice and resolve message once. By default they are written to the log. */
-  readonly onNotification?: ((notification: Notification) => void) | undefined;
+  readonly onNotification?: ((announcement: Announcement) => void) | undefined;
   /** Lifetime of the lease in a shared database, in ms. The agent starts no action whose timeout is longer. */
   readonly leaseTtlMs?: number;
   /** How long the shared database may be unreachable before that is paged. */

@@ -166,6 +166,8 @@ export interface LlmRanking {
     readonly changeId?: string;
     /** The request was a brief. Records up to release 0.7 lack this. */
     readonly isBrief?: true;
+    /** Present if the reply was valid. It is `calm` if the model saw no harm and chose to wait. */
+    readonly finding?: 'fault' | 'calm';
     /** Present if the model has answered a brief. */
     readonly advice?: ModelAdvice;
     /** When a failed investigation, or a draft that has to wait, is tried again. */

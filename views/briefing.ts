@@ -1,8 +1,12 @@
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
 import { restartCaveatOf } from '../agent/knowledge/briefing/changes.ts';
+import { modelRiskLines } from '../agent/knowledge/briefing/model-lines.ts';
+import { isAdvice } from '../agent/knowledge/briefing/next-step.ts';
+import { offeredRepairOf } from '../agent/knowledge/briefing/offers.ts';
 import { inOwnersNames } from '../agent/knowledge/briefing/summary.ts';
 import { applicationsOfIncident } from '../agent/knowledge/briefing/work-impacts.ts';
 import { titleCauseOf } from '../agent/knowledge/incident-title.ts';
+import { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 import { fixStatements } from '../model/conditions/condition-lines.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Incident, RankedCause } from '../model/incident.ts';
@@ -25,7 +29,7 @@ import type { NextStep, Situation, SituationChart, SituationImpact } from './sit
 /** The first screen of an incident in every front end. All texts are in the reader's language, and escaped. */
 export interface Briefing {
   readonly incidentId: IncidentId;
-  /** Who is hurt, where, what changed, the best evidence, and what to do; always these five, in this order. */
+  /** Who is hurt, the cause, what changed, the best evidence, and what to do; always these five, in this order. */
   readonly rows: readonly BriefingRow[];
   /** Belongs to the evidence. */
   readonly chart: SituationChart | null;
@@ -69,12 +73,16 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
     impacts: shown.map((impact) => verbatimStatement(impactText(impact))),
     impactedIds: shown.map(({ entity }) => entity.id),
     applications: applicationsOfIncident(sources.status?.applications ?? [], sources.inventory, incident),
-    next: isOpen ? [...restartCaveat(sources, steps), ...adviceBeside(sources, steps, incident, cause)] : done,
+    next: isOpen ? adviceBeside(sources, steps, incident, cause) : done,
     evidenceMax,
     cause,
+    decision: isOpen ? offeredRepairOf(sources.knowledge, incident) : null,
     currentFigures: (signalId) => currentReasons(sources, signalId)?.map((text) => verbatimStatement(text)),
   });
-  const others = causes.filter(({ kind, entity }) => cause && faultKey({ kind, entity }) !== faultKey(cause));
+  const isByModel = modelAnswerOf(sources.knowledge, id) !== null;
+  const others = (isByModel ? [] : causes).filter(
+    ({ kind, entity }) => cause && faultKey({ kind, entity }) !== faultKey(cause),
+  );
   const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
   const namePrefix = sharedNamePrefix(sources);
   const rows = answers.map(({ key, label, lines: statements }): BriefingRow => {
@@ -86,7 +94,7 @@ export function briefingOf(sources: SituationSources, incident: Incident, parts:
     return {
       key,
       label: renderStatement(label),
-      lines: key === 'evidence' ? withQuote(lines, cause, logLines, namePrefix) : lines,
+      lines: key === 'evidence' && !isByModel ? withQuote(lines, cause, logLines, namePrefix) : lines,
     };
   });
   const chart = impacts.find((impact) => impact.chart)?.chart ?? (isOpen ? signalChart(sources, incident) : null);
@@ -115,10 +123,17 @@ export function leadingBriefing(
   };
 }
 
-/** On a small screen, what to do comes directly after what is broken, and the explanation follows. */
-export function withActionAfterImpact(briefing: Briefing): Briefing {
-  const rank = ({ key }: BriefingRow) => (key === 'impact' ? 0 : key === 'next' ? 1 : 2);
+/** On a small screen, what to do comes directly after what is broken and why, and the evidence follows. */
+export function withActionAfterCause(briefing: Briefing): Briefing {
+  const rank = ({ key }: BriefingRow) => (key === 'impact' || key === 'where' ? 0 : key === 'next' ? 1 : 2);
   return { ...briefing, rows: briefing.rows.toSorted((a, b) => rank(a) - rank(b)) };
+}
+
+/** For a screen whose headline states an impact with its extent, which the first row then need not repeat. */
+export function withoutHeadline(briefing: Briefing, { impacts, headline }: Situation): Briefing {
+  const stated = briefing.impactIndexes?.findIndex((index) => impacts[index]?.title === headline) ?? -1;
+  const rest = (row: BriefingRow) => ({ ...row, lines: row.lines.filter((_, index) => index !== stated) });
+  return { ...briefing, rows: briefing.rows.map((row) => (row.key === 'impact' ? rest(row) : row)) };
 }
 
 /** What a leading briefing leaves unsaid. */
@@ -168,23 +183,30 @@ function restartCaveat({ knowledge }: SituationSources, [first]: readonly NextSt
   return plan ? restartCaveatOf(knowledge, plan) : [];
 }
 
-/** A finding's own fix, where the agent can only guess or is blocked. A manual step states it itself. */
+/** A warning, and a finding's own fix where the agent can only guess or is blocked. A manual step states the fix itself. */
 function adviceBeside(
-  { knowledge }: SituationSources,
+  sources: SituationSources,
   steps: readonly NextStep[],
-  { waitsFor }: Incident,
+  { id, waitsFor }: Incident,
   cause: RankedCause | undefined,
 ): Statement[] {
+  const { knowledge, modelWordsOf } = sources;
   if (waitsFor && steps.length === 0)
     return [templated(phrase('repair {0} first; this incident waits for it'), waitsFor)];
   const { fix, runbook } = cause?.condition ?? {};
-  const brief = fix && { text: fix.text, ...(fix.command && { command: fix.command }) };
+  const answer = modelAnswerOf(knowledge, id);
+  if (answer)
+    return [...modelRiskLines(answer, modelWordsOf?.(id) ?? null), ...fixStatements({ ...(runbook && { runbook }) })];
+  const brief = fix && isAdvice(fix.text) && { text: fix.text, ...(fix.command && { command: fix.command }) };
   const isStuck = steps.every(({ state, decisionId }) => {
     const plan = decisionId && knowledge.decisions.get(decisionId)?.plan;
     if (!plan) return state === 'waiting';
     return state === 'blocked' || (state === 'approval' && plan.move && !plan.undoes);
   });
-  return fixStatements({ ...(isStuck && brief && { fix: brief }), ...(runbook && { runbook }) });
+  return [
+    ...restartCaveat(sources, steps),
+    ...fixStatements({ ...(isStuck && brief && { fix: brief }), ...(runbook && { runbook }) }),
+  ];
 }
 
 /** The series of the incident's first signal that has one. */

@@ -1,4 +1,6 @@
+import { quotedWords } from '../agent/knowledge/briefing/model-lines.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
+import type { ModelWords } from '../agent/knowledge/model-answer.ts';
 import { lastModelDecision } from '../agent/knowledge/model-decisions.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -14,7 +16,6 @@ import { diffLines } from '../model/patches/patch-lines.ts';
 import type { LlmRanking } from '../model/record.ts';
 import { sum } from '../model/statistics.ts';
 import { escapeForDisplay, formatAction, formatTimeOfDay } from '../model/text.ts';
-import type { ApprovalCard } from './approval-card/types.ts';
 import { hanging } from './plain-text.ts';
 import type { ReadAccess } from './query/read-access.ts';
 
@@ -24,6 +25,7 @@ export interface InvestigationView extends DraftBlame {
   readonly state: 'running' | 'done' | 'failed' | 'withheld';
   readonly model: string;
   readonly cause: string | null;
+  readonly risk?: string;
   readonly evidence: readonly string[];
   readonly ruledOut: readonly string[];
   readonly nextSteps: readonly string[];
@@ -47,21 +49,16 @@ export const ownerReadAccess: ReadAccess = { id: 'owner', mayRead: () => true, m
 
 const charsMax = 1_000;
 
-/** The incident whose investigation explains this one. */
-export function investigatedIncidentOf({ drafts, incidents }: Knowledge, id: IncidentId): IncidentId {
-  const last = drafts.get(id)?.at(-1);
-  return (last === undefined ? incidents.get(id)?.waitsFor : last.draft?.sharedWith) ?? id;
-}
-
 /** The view of a report by itself, as in a scan. */
 export function reportView(report: InvestigationReport | null, model: string, tokens: number): InvestigationView {
-  const { cause = null, evidence = [], ruledOut = [], nextSteps = [], culprit, changeId } = report ?? {};
+  const { cause = null, evidence = [], ruledOut = [], nextSteps = [], culprit, changeId, risk } = report ?? {};
   const rest = {
     proposal: null,
     refused: null,
     problem: null,
     retryAtMs: null,
     tokens,
+    ...(risk && { risk }),
     ...(culprit && { culprit }),
     ...(changeId && { changeId }),
   };
@@ -132,9 +129,6 @@ export function investigationHeading({ model }: InvestigationView): string {
   return t`Investigation by the language model ${escapeForDisplay(model)} (unverified)`;
 }
 
-/** A double quote would end the quotation, and the rest would read as the agent's own words. */
-const quoted = (text: string) => `"${text.replace(/["“”＂]/g, "'")}"`;
-
 /** An object is cited as compact JSON, in which a line has nowhere to break. */
 const wrappable = (fact: string) => (fact.startsWith('object:') ? fact.replace(/,(?="\w)|":(?=[{[])/g, '$& ') : fact);
 
@@ -145,13 +139,14 @@ export function investigationRows(view: InvestigationView): string[] {
     sharedWith && t`investigated with ${sharedWith}`,
     state === 'running' && t`The model is investigating.`,
     state === 'withheld' && t`The findings quote logs or settings that you may not read.`,
-    cause && t`Cause: ${quoted(cause)}`,
+    cause && t`Cause: ${quotedWords(cause)}`,
+    view.risk && t`Risk: ${quotedWords(view.risk)}`,
     view.culprit && t`Blames: ${view.culprit.id}`,
     view.changeId && t`Blames the change ${view.changeId}`,
     ...view.evidence.map((fact) => t`Cited: ${wrappable(fact)}`),
     cause && view.evidence.length === 0 && t`The model cited no fact that it was shown.`,
-    ...view.ruledOut.map((text) => t`Ruled out: ${quoted(text)}`),
-    ...view.nextSteps.map((text) => t`Suggested: ${quoted(text)}`),
+    ...view.ruledOut.map((text) => t`Ruled out: ${quotedWords(text)}`),
+    ...view.nextSteps.map((text) => t`Suggested: ${quotedWords(text)}`),
     proposal && t`Proposed as ${proposal.decisionId} (${term(proposal.state)}): ${proposal.does}`,
     refused &&
       (refused.waits
@@ -172,20 +167,10 @@ export function investigationLines(view: InvestigationView, width = Number.POSIT
   return [investigationHeading(view), ...investigationRows(view).flatMap(wrapped)];
 }
 
-/** The lines for a page: no quotations, and short, because pagers cut long texts. */
-export function investigationPageLines(view: InvestigationView): string[] {
-  const {
-    cause,
-    nextSteps: [step],
-  } = view;
-  if (cause === null) return investigationLines({ ...view, proposal: null });
-  const rows = [t`Cause: ${quoted(cause)}`, ...(step ? [t`Suggested: ${quoted(step)}`] : [])];
-  return [investigationHeading(view), ...rows.map((row) => `  ${escapeForDisplay(row, charsMax / 2)}`)];
-}
-
-/** The cause in one line, marked as the model's; empty if there is none. */
-export function investigationCauseLines(view: InvestigationView | null | undefined): string[] {
-  return view?.cause ? [escapeForDisplay(t`${view.model} found, unverified: ${quoted(view.cause)}`, charsMax)] : [];
+/** The sentences that every screen and message quotes; null if the reader has none. */
+export function modelWordsIn(view: InvestigationView | null | undefined): ModelWords | null {
+  if (!view?.cause) return null;
+  return { cause: view.cause, fix: view.nextSteps[0] ?? null, risk: view.risk ?? null, evidence: view.evidence };
 }
 
 /** Looks up an incident's investigation for one reader. */
@@ -194,16 +179,4 @@ export type InvestigationLookup = (id: IncidentId) => InvestigationView | null;
 export function withInvestigation<View extends { readonly id: IncidentId }>(view: View, lookup: InvestigationLookup) {
   const investigation = lookup(view.id);
   return { ...view, ...(investigation && { investigation }) };
-}
-
-/** Adds the cause to the card of a model's draft whose plan does not hold it. */
-export function withModelsReason<View extends { readonly id: DecisionId; readonly card: ApprovalCard }>(
-  view: View,
-  lookup: InvestigationLookup,
-): View {
-  const { card } = view;
-  const found = card.unverified.length === 0 ? lookup(card.incidentId) : null;
-  return found?.proposal?.decisionId === view.id
-    ? { ...view, card: { ...card, unverified: investigationCauseLines(found) } }
-    : view;
 }

@@ -97,7 +97,7 @@ export function buildOverview(
   knowledge: Knowledge,
   status: AgentStatus | Rendered<AgentStatus>,
   nowMs: number,
-  live: Pick<SituationSources, 'inventory' | 'series' | 'mayUse'> = {},
+  live: Pick<SituationSources, 'inventory' | 'series' | 'mayUse' | 'modelWordsOf'> = {},
 ): Overview {
   const holds = [...knowledge.holds].filter(([, hold]) => hold.untilMs > nowMs);
   const rollout = currentRolloutView(knowledge, nowMs);

@@ -11,13 +11,13 @@ export function causeText(cause: {
   readonly kind: string;
   readonly entity: EntityRef;
   readonly condition?: Parameters<typeof causeTitle>[2];
-  readonly evidenceFor?: readonly { readonly text: Statement | string }[];
+  readonly evidenceFor?: readonly { readonly text: Statement | string; readonly signalId?: string | null }[];
   readonly evidenceAgainst?: readonly { readonly text: Statement | string }[];
 }): string {
   // This cause is mostly found days before the disk is full.
   if (cause.kind === 'disk-fill' && !cause.evidenceFor?.some(({ text }) => saysFull(text)))
     return t`Disk of ${plainName(cause.entity)} is filling up`;
-  return escapeForDisplay(causeTitle(cause.kind, plainName(cause.entity), cause.condition, cause.evidenceAgainst));
+  return escapeForDisplay(causeTitle(cause.kind, plainName(cause.entity), cause.condition, cause));
 }
 
 function saysFull(text: Statement | string): boolean {

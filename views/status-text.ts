@@ -3,11 +3,10 @@ import type { SliStatus } from '../model/telemetry/application-work.ts';
 import { countedText, durationText, formatTimeOfDay } from '../model/text.ts';
 import type { AgentResourceUsage } from './agent-api.ts';
 import { upcomingFailureHeadline } from './breaks-next/text.ts';
-import { restOfSituation, withActionAfterImpact } from './briefing.ts';
+import { restOfSituation, withActionAfterCause } from './briefing.ts';
 import { briefingLines } from './briefing-text.ts';
 import { stateAndWorkText } from './entities/columns.ts';
 import type { EntityRow } from './entities/types.ts';
-import { investigationCauseLines } from './investigation.ts';
 import { modelLimitTexts, modelUsageText } from './model-usage.ts';
 import { changeEndingText } from './outstanding.ts';
 import type { LastAction, Overview } from './overview.ts';
@@ -48,9 +47,6 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     agentProblems
       .filter((problem) => problem.kind !== 'policy' && isMinorProblem(problem) === isMinor)
       .flatMap(({ text, commands }) => hanging('! ', [text, ...commands.map(({ cli }) => cli)].join('; '), width));
-  const investigated = view.openIncidents.flatMap(({ id, investigation }) =>
-    investigation?.sharedWith ? [] : investigationCauseLines(investigation).map((line) => ({ id, line })),
-  );
   const needs = steps.filter(({ needsYou }) => needsYou);
   const sections = [
     [
@@ -71,10 +67,6 @@ export function statusText(view: Overview, layout: TextLayout, showsAll = false)
     section(
       briefing ? t`OTHER CAUSES (${causes.length})` : t`CAUSES (${causes.length})`,
       firstRows(causes, (one) => causeLines(one, layout, causes.length <= detailedCausesMax), 'incident ls --open'),
-    ),
-    section(
-      t`INVESTIGATIONS`,
-      firstRows(investigated, ({ id, line }) => hanging(`${id}  `, line, width), 'incident ls --open'),
     ),
     section(
       briefing ? t`ALSO NEEDS YOU (${needs.length})` : t`NEEDS YOU (${needs.length})`,
@@ -161,9 +153,10 @@ function leadingLines(view: Overview, { nowMs, width }: TextLayout, showsAll: bo
       ? { ...step, otherOptions: [t`other options: homeostat ${'status --all'}`], otherCommands: [] }
       : step,
   );
-  const shown = withActionAfterImpact({ ...briefing, steps });
+  const shown = withActionAfterCause({ ...briefing, steps });
   return [
     [incident.id, `SEV${incident.severity}`, age, ...(needs > 0 ? [t`NEEDS YOU (${needs})`] : [])].join('  '),
+    ...hanging('', incident.headline ?? incident.title, width),
     ...briefingLines(shown, { width, blocksMax: 1, notesOf: (step) => notesOf(view, step) }),
   ];
 }

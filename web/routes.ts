@@ -159,13 +159,6 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
     const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
     const lookup = investigationsFor(parts.agent, request.caller);
     const investigation = /^INC-\d+$/.test(about) ? localized(() => lookup(about as IncidentId)) : null;
-    const pendingInvestigations = localized(() =>
-      Object.fromEntries(
-        [...parts.agent.knowledge().decisions.values()]
-          .filter(({ approval }) => approval?.state === 'requested')
-          .map(({ plan }) => [plan.incidentId, lookup(plan.incidentId)] as const),
-      ),
-    );
     const reader = readerOf(parts.agent, request.caller);
     const abnormalSeries = parts.agent.abnormalSeries?.(about as IncidentId, reader) ?? [];
     const seen = () => ({ ...parts, agent: agentReadBy(reader, parts.agent) });
@@ -178,11 +171,13 @@ function screenServer(parts: ApiDependencies, sessions: WebSessions) {
         [...actions.values()].flatMap((action) => (mayReadOutput(reader, action) ? [] : action.id)),
       ),
       reader.mayInspect,
+      // The model's words about any incident may be shown, and with single sign-on the reader's teams decide which.
+      reader.id.startsWith('oidc:') && [reader.id, ...(request.caller?.liveGroups ?? [])],
       reader.mayRead({ kind: 'resource', id: '' }),
     ];
     const renderQuoting = (quotedId: IncidentId | undefined) => {
       const newLogLines = quotedId ? parts.agent.newLogLines(quotedId, reader) : [];
-      const findings = { investigation, pendingInvestigations, newLogLines, quotedId, abnormalSeries };
+      const findings = { investigation, newLogLines, quotedId, abnormalSeries };
       // All viewers share the cache, but not all may read the findings and the values of reported changes.
       return shown(JSON.stringify([language, zone, context.req.path, query, findings, rights]), () =>
         localized(() => renderScreen(seen(), sessions, (props) => screen({ ...props, ...findings }), about, query)),

@@ -1,92 +1,195 @@
-import type { DecisionId, IncidentId } from '../../model/entity.ts';
+import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { shortPlanHash } from '../../model/plans/written-line.ts';
+import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
+import { minuteMs, secondMs } from '../../model/time.ts';
 import type { AgentNotification } from '../core.ts';
+import { lastDecision } from '../knowledge/blocks.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { summarizeFault } from '../knowledge/briefing/summary.ts';
-import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
-import { isWrittenOfferPaged } from '../knowledge/briefing/written-offer-page.ts';
+import { type SummaryKey, summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
+import type { SummaryScope } from '../knowledge/briefing/summary-subject.ts';
+import { isLeftToPerson } from '../knowledge/briefing/written-lines.ts';
+import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { type ModelAnswer, modelAnswerOf } from '../knowledge/model-answer.ts';
 import { lastModelDecision } from '../knowledge/model-decisions.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
+import { isBlindSpotNotice } from './blind-spot-notice.ts';
 
-/* These texts are journalled, so they hold none of the model's words. The daemon adds those as it sends them. */
+/*
+ * A message follows a page only if the cause, the repair or the result has changed. Each one states the present cause, so that
+ * no second message need do so.
+ */
+
+/** How long a repair waits for the page that will describe it. That page may never come, as after an acknowledgement. */
+const awaitsPageMs = 2 * minuteMs;
+/** How long a new cause waits for the repair that the model has chosen to be checked and offered. */
+const awaitsRepairMs = 15 * secondMs;
 
 interface News {
   /** Tells it from the other news of its incident. */
   readonly name: string;
   readonly title: Statement;
-  readonly lines: readonly Statement[];
-  readonly decisionId: DecisionId | null;
+  /** The repair to describe. */
+  readonly decision: Decision | null;
+  readonly next: readonly Statement[];
+  readonly decisionId?: DecisionId;
 }
 
-/** The news that a repair awaits approval, with its summary. */
-function waitingRepairNews(knowledge: Knowledge, decision: Decision, nowMs: number): News {
-  const summary = summarizeFault({ knowledge, nowMs }, { incident: undefined, decision });
+/** The title states the impact, and the page has given the evidence. */
+const omittedRows: readonly SummaryKey[] = ['impact', 'changed', 'evidence', 'log'];
+
+function messageOf(scope: SummaryScope, incident: Incident, news: News): AgentNotification {
+  const { id, openedAtMs } = incident;
+  const summary = summarizeFault(scope, { incident, decision: news.decision });
+  const rows = summaryRows({ ...summary, sinceMs: null }, news.next).filter(({ key }) => !omittedRows.includes(key));
   return {
-    name: `${decision.id}-requested`,
-    title: templated(phrase('A repair for {0} awaits approval'), decision.plan.incidentId),
-    lines: summaryLines(summaryRows(summary, approvalLines(knowledge, decision))),
-    decisionId: decision.id,
-  };
-}
-
-/** Whoever was paged must hear of a repair that has been offered since. A repeated offer of the same actions is no news. */
-function laterRepairNews(knowledge: Knowledge, incident: Incident): News | null {
-  if (pagesOfIncident(knowledge, incident.id).length === 0) return null;
-  const decision = offeredRepairOf(knowledge, incident);
-  if (decision?.approval?.state !== 'requested' || decision.plan.proposal !== undefined) return null;
-  const actionsOf = (id: DecisionId | null) =>
-    JSON.stringify(id && knowledge.decisions.get(id)?.plan.steps.map(({ action }) => [action.name, action.target]));
-  const isTold = knowledge.notifications
-    .get(incident.id)
-    ?.some(({ note }) => actionsOf(note.decisionId) === actionsOf(decision.id));
-  return isTold ? null : waitingRepairNews(knowledge, decision, decision.approval.atMs);
-}
-
-/** The notice that is due about the end of an investigation, or about a repair that no page has described. */
-export function followUpNotice(knowledge: Knowledge, incident: Incident): AgentNotification | null {
-  const { id, openedAtMs, title } = incident;
-  if (isWrittenOfferPaged(knowledge, incident)) return null;
-  const news = laterRepairNews(knowledge, incident) ?? investigationNews(knowledge, id);
-  if (news === null) return null;
-  const key = `${id}-${openedAtMs}-${news.name}`;
-  if (knowledge.notifications.get(id)?.some(({ note }) => note.key === key)) return null;
-  return {
-    kind: 'notice',
-    key,
+    key: `${id}-${openedAtMs}-${news.name}`,
     severity: 4,
-    title: statement('each', { all: [news.title, title] }),
-    text: [...news.lines, statement('command', { command: `homeostat incident show ${id}` })],
+    title: statement('each', { all: [news.title, incidentHeadline(scope.knowledge, incident)] }),
+    text: [...summaryLines(rows), templated(phrase('Details: {0}'), `homeostat incident show ${id}`)],
     incidentId: id,
-    decisionId: news.decisionId,
+    decisionId: news.decision?.id ?? news.decisionId ?? null,
     reason: null,
   };
 }
 
-function investigationNews(knowledge: Knowledge, id: IncidentId): News | null {
-  const last = knowledge.drafts.get(id)?.at(-1);
-  if (!last?.draft?.investigation) return null;
+/** The written plan that a person can approve now, or run by hand. */
+function writtenOfferOf(knowledge: Knowledge, incident: Incident): Decision | null {
+  const decision = offeredRepairOf(knowledge, incident);
+  if (decision === null || !isWrittenPlan(decision.plan)) return null;
+  const isByHand = isLeftToPerson(decision) && !isReadingPlan(decision.plan);
+  return decision.approval?.state === 'requested' || isByHand ? decision : null;
+}
+
+/**
+ * The page for a written plan that came on offer after on-call was paged; null if none is due. It goes to the same people, and
+ * is as urgent, because a silent notice would let the offer expire while they work on the fault by hand.
+ */
+export function writtenOfferPage(scope: SummaryScope, incident: Incident): AgentNotification | null {
+  const { knowledge } = scope;
+  const pages = pagesOfIncident(knowledge, incident.id);
+  const decision = pages.length === 0 ? null : writtenOfferOf(knowledge, incident);
+  if (decision === null) return null;
+  const { id, plan, approval } = decision;
+  const names = [shortPlanHash(plan.planHash), `homeostat why ${id}`];
+  const isTold = pages.some(
+    ({ raisedAtMs, note }) =>
+      (raisedAtMs >= plan.atMs || note.decisionId === id) && names.some((name) => note.text.includes(name)),
+  );
+  if (isTold) return null;
+  const { severity, rung, to } = pages.at(-1)!.note;
+  const title = approval
+    ? waitingTitleOf(decision)
+    : templated(phrase('There is a repair for {0} that the agent may not run'), incident.id);
+  const next = approval ? approvalLines(knowledge, decision) : [];
+  return {
+    ...messageOf(scope, incident, { name: `${id}-written`, title, decision, next }),
+    severity: Math.min(severity, incident.severity) as Incident['severity'],
+    ...(rung !== undefined && { rung }),
+    ...(to !== undefined && { to }),
+  };
+}
+
+const waitingTitleOf = ({ plan }: Decision): Statement =>
+  templated(
+    isReadingPlan(plan)
+      ? phrase('A request to read for {0} awaits approval')
+      : phrase('A repair for {0} awaits approval'),
+    plan.incidentId,
+  );
+
+/**
+ * The notice that is due about a repair or a cause that no message has stated; null if there is none.
+ * @param expectsPage whether the incident pages soon if nothing changes
+ */
+export function followUpNotice(
+  scope: SummaryScope,
+  incident: Incident,
+  expectsPage: boolean,
+): AgentNotification | null {
+  const { knowledge } = scope;
+  const isPaged = pagesOfIncident(knowledge, incident.id).length > 0;
+  if (isPaged && writtenOfferOf(knowledge, incident) !== null) return null;
+  const isSent = ({ name }: News) =>
+    knowledge.notifications.get(incident.id)?.some(({ note }) => note.key?.endsWith(`${incident.openedAtMs}-${name}`));
+  const news = [
+    waitingRepairNews(scope, incident, isPaged, expectsPage),
+    expiryNews(knowledge, incident),
+    isPaged ? causeNews(scope, incident) : null,
+  ].find((one) => one !== null && !isSent(one));
+  return news ? { ...messageOf(scope, incident, news), kind: 'notice' } : null;
+}
+
+/** Whoever was paged hears of each repair that has been offered since. Until then, only the model's repairs are announced. */
+function waitingRepairNews(
+  { knowledge, nowMs }: SummaryScope,
+  incident: Incident,
+  isPaged: boolean,
+  expectsPage: boolean,
+): News | null {
+  const ofModel = lastModelDecision(knowledge, incident.id);
+  const decision = ofModel?.approval?.state === 'requested' ? ofModel : offeredRepairOf(knowledge, incident);
+  if (decision?.approval?.state !== 'requested') return null;
+  const { id, plan, approval } = decision;
+  if (decision !== ofModel && (!isPaged || plan.proposal !== undefined)) return null;
+  if (!isPaged && expectsPage && Math.abs(nowMs - approval.atMs) < awaitsPageMs) return null;
+  // A repeated offer of the same actions is no news. Two proposals may differ only in their values.
+  const actionsOf = (one: DecisionId | null) => {
+    const steps = (one && knowledge.decisions.get(one)?.plan.steps) ?? [];
+    return JSON.stringify(steps.map(({ action }) => (plan.proposal ? action : [action.name, action.target])));
+  };
+  const isTold = knowledge.notifications
+    .get(incident.id)
+    ?.some(
+      ({ raisedAtMs, note }) =>
+        note.text.includes('homeostat approve') &&
+        (raisedAtMs >= approval.atMs || actionsOf(note.decisionId) === actionsOf(id)),
+    );
+  if (isTold) return null;
+  return {
+    name: `${id}-requested`,
+    title: waitingTitleOf(decision),
+    decision,
+    next: approvalLines(knowledge, decision),
+  };
+}
+
+function expiryNews(knowledge: Knowledge, { id }: Incident): News | null {
   const decision = lastModelDecision(knowledge, id);
-  const hasExpiredSince = decision?.approval?.state === 'expired' && decision.approval.atMs >= last.atMs;
-  if (last.result !== 'used' && !hasExpiredSince) {
-    // Whoever is paged later reads the findings in the page.
-    const wasPaged = pagesOfIncident(knowledge, id).some(({ raisedAtMs }) => raisedAtMs < last.atMs);
-    if (!wasPaged || (last.draft.retryAtMs !== undefined && last.result !== 'late')) return null;
-    return {
-      name: `investigation-${last.draft.number}`,
-      title: templated(phrase('The investigation of {0} has ended'), id),
-      lines: [],
-      decisionId: null,
-    };
-  }
-  if (decision?.approval?.state === 'requested') return waitingRepairNews(knowledge, decision, decision.approval.atMs);
-  if (decision?.approval?.state !== 'expired') return null;
+  const lastReplyAtMs = knowledge.drafts.get(id)?.at(-1)?.atMs ?? 0;
+  if (decision?.approval?.state !== 'expired' || decision.approval.atMs < lastReplyAtMs) return null;
   return {
     name: `${decision.id}-expired`,
     title: templated(phrase('The repair for {0} expired without an answer'), id),
-    lines: [statement('command', { command: `homeostat plan draft ${id}` })],
+    decision: null,
     decisionId: decision.id,
+    next: [statement('command', { command: `homeostat reoffer ${id}` })],
+  };
+}
+
+const blameOf = (answer: ModelAnswer | null): string =>
+  JSON.stringify(answer && [answer.culprit?.id, answer.changeId, answer.advice?.isHarmed]);
+
+/** The model's first cause, or another culprit than the last message named. While a repair is judged, its result is the news. */
+function causeNews({ knowledge, nowMs }: SummaryScope, incident: Incident): News | null {
+  const { id, pendingRecovery, waitsFor } = incident;
+  const answer = modelAnswerOf(knowledge, id);
+  const told = knowledge.notifications.get(id)?.findLast(({ note }) => !isBlindSpotNotice(note));
+  if (answer === null || told === undefined || pendingRecovery !== undefined || waitsFor != null) return null;
+  if (blameOf(modelAnswerOf(knowledge, id, told.raisedAtMs)) === blameOf(answer)) return null;
+  const { actions, outcome } = lastDecision(knowledge, incident) ?? {};
+  if (actions?.size && (outcome === null || outcome?.result === 'succeeded')) return null;
+  if (answer.advice?.choices[0]?.target && Math.abs(nowMs - answer.atMs) < awaitsRepairMs) return null;
+  const offered = offeredRepairOf(knowledge, incident);
+  const decision = offered?.approval?.state === 'requested' ? offered : null;
+  return {
+    name: `cause-${answer.atMs}`,
+    title: templated(phrase('The model has explained {0}'), id),
+    decision,
+    next: decision ? approvalLines(knowledge, decision) : [],
   };
 }

@@ -15,11 +15,13 @@ import {
   remediationBlocksOfDecision,
 } from '../knowledge/blocks.ts';
 import { afterRepairLines } from '../knowledge/briefing/after-repair.ts';
+import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import { manualRepairOf } from '../knowledge/briefing/changes.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import { incidentStartMs } from '../knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { modelAnswerOf } from '../knowledge/model-answer.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
@@ -62,6 +64,7 @@ function resolutionLines(knowledge: Knowledge, incident: Incident, resolvedAtMs:
   const lasted = templated(phrase('It lasted {0}.'), statement('time-span', { ms }));
   return [
     templated('{0} {1}', statement('incident-is-over'), lasted),
+    ...modelCauseLines(knowledge, incident).map((line) => inOwnNames(line, namePrefix)),
     inOwnNames(describeEnding(knowledge, incident), namePrefix),
     ...afterRepairLines(knowledge, incident),
   ];
@@ -89,7 +92,7 @@ function describeOpenIncident(scope: PageScope, incident: Incident, block: Remed
   const { knowledge } = scope;
   const decision = offeredRepairOf(knowledge, incident);
   const exhaustions = exhaustionsOfIncident(knowledge, incident);
-  const advice = exhaustions[0]?.exhaustion.advice;
+  const advice = modelAnswerOf(knowledge, incident.id) ? undefined : exhaustions[0]?.exhaustion.advice;
   const status = decision ? repairStatusLines(knowledge, decision, nowMs) : noRepairLines(knowledge, incident, block);
   return describeIncidentForPage(scope, incident, nowMs, {
     decision,
@@ -128,6 +131,8 @@ function noRepairLines(knowledge: Knowledge, incident: Incident, block: Remediat
     const result = statement('about', { what: templated(outcomeLabelOf(outcome)), why: outcome.why });
     return [templated(phrase('Already tried: {0}. {1}'), planTitleOf(plan), result)];
   }
+  // The model's advice has said what a person should do.
+  if (modelAnswerOf(knowledge, incident.id)) return [templated(phrase('The agent has no repair for this.'))];
   if (block === null) return [templated(phrase('The agent has not found a repair yet.'))];
   const why = block.code === 'PLAN_NONE' && block.found;
   return [

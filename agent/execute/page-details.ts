@@ -2,7 +2,8 @@ import { fixStatements, objectStatement } from '../../model/conditions/condition
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { type Instance, type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
-import { phrase } from '../../model/messages/language.ts';
+import { inLanguage, phrase } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
 import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
 import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
@@ -64,11 +65,25 @@ export function describeIncidentForPage(
   const lines = summaryLines(summaryRows(summary, next, nowMs));
   const runbook = cause?.condition?.runbook;
   if (decision !== null) return runbook ? [...lines, ...fixStatements({ runbook })] : lines;
-  const details = [
-    ...summary.moreEvidence,
-    ...(cause ? describeCauseForPage(cause, monitor) : describeSharedFailureTraits(incident.entity, monitor)),
-  ].map((line) => inOwnersNames(line, summary));
-  return details.length === 0 ? lines : [...lines, templated(phrase('More evidence:')), ...details];
+  if (summary.causeBy === 'model') return lines;
+  const named = (line: Statement) => inOwnersNames(line, summary);
+  const ofCause = cause ? describeCauseForPage(cause, monitor) : describeSharedFailureTraits(incident.entity, monitor);
+  return withDetailsThatFit(lines, summary.moreEvidence.map(named), ofCause.map(named));
+}
+
+/** A phone shows about 1,000 characters at once. The commands that end a page take the rest. */
+const pageCharsMax = 900;
+
+/** Leaves out the lesser evidence first, and then the older of the quoted log lines. The summary itself is never cut. */
+function withDetailsThatFit(summary: Statement[], evidence: Statement[], ofCause: Statement[]): Statement[] {
+  const charsOf = (lines: Statement[]) =>
+    inLanguage('en', () => lines.map((line) => renderStatement(line)).join('\n').length);
+  const quotes = ofCause.filter(({ code }) => code === 'quoted');
+  const expendable = [...evidence.toReversed(), ...quotes.slice(0, -1)];
+  let details = [...evidence, ...ofCause];
+  for (const line of expendable)
+    if (charsOf([...summary, ...details]) > pageCharsMax) details = details.filter((other) => other !== line);
+  return details.length === 0 ? summary : [...summary, templated(phrase('More evidence:')), ...details];
 }
 
 /** The details of a cause, with the instance's last log lines. Those go only to operators, never to an LLM. */

@@ -11,13 +11,14 @@ import {
   noPlanRemediationBlock,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
-import { writtenOfferPage } from '../knowledge/briefing/written-offer-page.ts';
+import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import {
   continuingIncidentOf,
   externalSilenceOf,
   openIncidents,
   silencedUntilMs,
 } from '../knowledge/incident-queries.ts';
+import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
 import type { ProposalState } from '../plan/proposals/state.ts';
@@ -26,7 +27,7 @@ import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { blindSpotNotice, isBlindSpotNotice } from './blind-spot-notice.ts';
 import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
-import { followUpNotice } from './follow-up-notice.ts';
+import { followUpNotice, writtenOfferPage } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
@@ -43,7 +44,7 @@ const resolveWindowMs = 5 * 60_000;
 interface PagingStatus extends ExhaustionWatch {
   /** When the incident became unhandled. Null while it is being handled or needs no operator. */
   aloneSinceMs: number | null;
-  /** The key of the last notice about its investigation or its repair. */
+  /** The key of the last notice about its cause or its repair. */
   announced?: string | undefined;
   isBlindSpotTold?: boolean;
 }
@@ -165,6 +166,10 @@ const urgentReasons = {
   unhandled: null,
 } as const;
 
+/** The journal learns of a page only after the step that has raised it. */
+const isPageRaised = ({ requests }: StepLog, { id }: Incident): boolean =>
+  requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === id && sent.note.rung);
+
 /** @returns whether it paged */
 function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
   const { knowledge, calls } = agent;
@@ -177,9 +182,7 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   const unhandledMs = nowMs - (status.aloneSinceMs ?? nowMs);
   const why = isMuted ? null : reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
   if (why === null) return false;
-  // The journal learns of the page for a plan's outcome only after this step.
-  if (log.requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === incident.id && sent.note.rung))
-    return true;
+  if (isPageRaised(log, incident)) return true;
   // Give a recent acknowledgement time to take effect before paging again. If the clock was set back, it need not be
   // the one with the latest date.
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unhandledMsMax))
@@ -203,19 +206,15 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
   const draft = agent.proposals?.drafting.get(incident.id);
   const isWorking = draft !== undefined && draft.checking?.waitsSinceMs === undefined;
-  const page = writtenOfferPage(
-    { knowledge: agent.knowledge, inventory: agent.monitor.observedInventory },
-    incident,
-    nowMs,
-  );
-  const note = page ?? (isWorking ? null : followUpNotice(agent.knowledge, incident));
-  if (note === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
+  const scope = { knowledge: agent.knowledge, inventory: agent.monitor.observedInventory, nowMs };
   const status = pagingStatusOf(agent, incident);
-  // A page that this step has raised has the text already, and is journalled only afterwards.
-  const isRaised =
-    page !== null &&
-    log.requests.some((sent) => sent.type === 'notify' && sent.note.decisionId === page.decisionId && sent.note.rung);
-  if (status.announced !== note.key && !isRaised) log.requests.push({ type: 'notify', note });
+  // Such a page states the present cause and repair.
+  if (isPageRaised(log, incident) || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
+  const expectsPage =
+    status.aloneSinceMs !== null || agent.analysis.incidents.cases.get(incident.id)?.harmSinceMs != null;
+  const note = writtenOfferPage(scope, incident) ?? (isWorking ? null : followUpNotice(scope, incident, expectsPage));
+  if (note === null) return;
+  if (status.announced !== note.key) log.requests.push({ type: 'notify', note });
   status.announced = note.key;
 }
 
@@ -282,16 +281,18 @@ function dropResolved({ calls: { attention }, knowledge }: PagingScope, log: Ste
  * The notice for an incident that resolved without a page. It has the lowest severity, because receivers may wake
  * someone on severity alone.
  */
-function resolvedWithoutPageNotice(
-  { decisions }: Knowledge,
-  { id, title, decisionIds, openedAtMs, atMs }: Incident,
-): AgentNotification {
-  const done = decisionIds.flatMap((one) => [...(decisions.get(one)?.actions.values() ?? [])]).filter(({ ok }) => ok);
+function resolvedWithoutPageNotice(knowledge: Knowledge, incident: Incident): AgentNotification {
+  const { id, decisionIds, openedAtMs, atMs } = incident;
+  const title = incidentHeadline(knowledge, incident);
+  const done = decisionIds
+    .flatMap((one) => [...(knowledge.decisions.get(one)?.actions.values() ?? [])])
+    .filter(({ ok }) => ok);
   return {
     kind: 'notice',
     severity: 4,
     title: statement('resolved-without-page', { incident: id, title, afterMs: atMs - openedAtMs }),
     text: [
+      ...modelCauseLines(knowledge, incident),
       ...done.map(({ spec }) => statement('action', { spec })),
       statement('command', { command: `homeostat incident show ${id}` }),
     ],

@@ -15,6 +15,7 @@ import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import type { CoreRequest } from '../core.ts';
 import { changesMadeBy, isUnattendedChange } from '../knowledge/attempts.ts';
+import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import { withByteUnits } from '../knowledge/briefing/plain-words.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
@@ -56,6 +57,7 @@ export function unattendedNotices(knowledge: Knowledge, { decisionId, incidentId
   const incident = knowledge.incidents.get(incidentId);
   const text = [
     ...(incident ? [statement('about', { what: incident.id, why: incidentHeadline(knowledge, incident) })] : []),
+    ...(incident ? modelCauseLines(knowledge, incident) : []),
     templated(phrase('The agent did this unattended, as your policy allows.')),
     ...diff,
     result,

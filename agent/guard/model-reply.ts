@@ -10,7 +10,7 @@ import { applicationOfIncident } from '../analyze/services/incident-application.
 import { workloadRef } from '../analyze/services/service-graph.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge-types.ts';
-import { repliesOf, standingAdviceOf } from '../knowledge/model-advice.ts';
+import { repliesOf, riskNotes, standingAdviceOf } from '../knowledge/model-advice.ts';
 import { knowledgeRetentionMs } from '../knowledge/summaries.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
@@ -81,8 +81,7 @@ function riskIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Top
   const lists = (entries: readonly MenuChoice[]) =>
     choice !== undefined && entries.some((entry) => isAlike(entry, choice, topology));
   const warnings = replies.filter(({ namesRisk }) => namesRisk);
-  if (warnings.some(({ choices }) => lists(choices)))
-    return templated(phrase('the language model has named a risk of this plan'));
+  if (warnings.some(({ choices }) => lists(choices))) return templated(riskNotes.ofPlan);
   const isChosen = ({ choices }: ModelAdvice) =>
     choice !== undefined && choices.some((chosen) => carriesOut(choice, chosen, topology));
   const lastMention = replies.findLast((reply) => isChosen(reply) || lists(reply.ruledOut));
@@ -90,7 +89,7 @@ function riskIn(replies: readonly ModelAdvice[], { choice }: Plan, topology: Top
     return templated(phrase('the language model expects it to do harm'));
   // A model that waits or hands over is warning of what it did not choose. Any other warning covers that until the next reply.
   return warnings.some((reply) => reply.choices[0]?.target === null || reply === replies.at(-1))
-    ? templated(phrase('the language model has named a risk of repairing this fault'))
+    ? templated(riskNotes.ofFault)
     : undefined;
 }
 

@@ -4,8 +4,9 @@ import { isGenericMitigation, isPageOnlyPlan, type Plan } from '../../model/plan
 import type { AgentRecord } from '../../model/record.ts';
 import { isVerdictDueToApproval, type Verdict } from '../../model/verdict.ts';
 import { isSameCause } from './feedback-history.ts';
-import { causeHeadline, changeTitleOf, titleCauseOf } from './incident-title.ts';
+import { causeHeadline, changeTitleOf, namedCauseOf, titleCauseOf } from './incident-title.ts';
 import type { IncidentHistory, Knowledge, NamedCause } from './knowledge-types.ts';
+import { modelAnswerOf } from './model-answer.ts';
 
 /*
  * The knowledge holds only the latest record of an incident, of its diagnosis and of each verdict. This file keeps what
@@ -40,7 +41,7 @@ export function rememberIncidentHistory(knowledge: Knowledge, record: AgentRecor
     update(plan?.incidentId, (history, incident) => withAttempt(knowledge, history, incident, plan!));
   } else if (record.type === 'outcome')
     update(record.incidentId, (history, incident) =>
-      withOutcome(history, incident, record.decisionId, record.result === 'succeeded'),
+      withOutcome(knowledge, history, incident, record.decisionId, record.result === 'succeeded'),
     );
   else if (record.type === 'control' && record.event === 'feedback')
     update(record.incidentId, (history, incident) => withFeedback(knowledge, history, incident, record.feedback?.says));
@@ -113,19 +114,27 @@ function treatedCause(knowledge: Knowledge, incident: Incident, plan: Plan): Nam
   // The first title to be confirmed must be that of the cause which the repair treats.
   const isConfirmed = knowledge.histories.get(incident.id)?.confirmed !== undefined;
   if (!isConfirmed && treated !== titleCauseOf(knowledge, incident)) return null;
-  return { title: causeHeadline(knowledge, incident), diagnosis: leading(treated) };
+  return { title: confirmedTitleOf(knowledge, incident), diagnosis: leading(treated) };
 }
 
+const confirmedTitleOf = (knowledge: Knowledge, incident: Incident) =>
+  namedCauseOf(knowledge, incident) ?? causeHeadline(knowledge, incident);
+
 function withOutcome(
+  knowledge: Knowledge,
   { attempt, ...history }: IncidentHistory,
-  { impactTitle }: Incident,
+  incident: Incident,
   decisionId: DecisionId,
   hasSucceeded: boolean,
 ): IncidentHistory {
   if (attempt?.decisionId !== decisionId) return { ...history, ...(attempt && { attempt }) };
   if (!hasSucceeded) return history;
   const { confirmed } = history;
-  if (confirmed === undefined) return { ...history, confirmed: { ...attempt, impactTitle: impactTitle ?? null } };
+  if (confirmed === undefined) {
+    // People have read the model's cause in the title while the repair ran.
+    const title = modelAnswerOf(knowledge, incident.id) ? confirmedTitleOf(knowledge, incident) : attempt.title;
+    return { ...history, confirmed: { ...attempt, title, impactTitle: incident.impactTitle ?? null } };
+  }
   // The repair of a second fault adds its cause, and leaves the first in place.
   const { causes } = confirmed.diagnosis;
   const added = attempt.diagnosis.causes
@@ -149,6 +158,6 @@ function withFeedback(
   if (says !== 'right') return confirmed?.decisionId === null ? unconfirmed : history;
   const diagnosis = history.attempt?.diagnosis ?? knowledge.diagnoses.get(incident.id);
   if (confirmed !== undefined || !diagnosis?.causes.length) return history;
-  const title = causeHeadline(knowledge, incident);
+  const title = confirmedTitleOf(knowledge, incident);
   return { ...history, confirmed: { title, diagnosis, decisionId: null, impactTitle: incident.impactTitle ?? null } };
 }

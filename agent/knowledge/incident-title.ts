@@ -13,15 +13,18 @@ import {
 import { causeTemplate } from '../../model/incidents/cause-title.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { phrase } from '../../model/messages/language.ts';
-import { type Statement, statement, templated } from '../../model/statement.ts';
+import { hasTemplate, type Statement, statement, templated } from '../../model/statement.ts';
 import { isSameCause } from './feedback-history.ts';
 import type { Knowledge } from './knowledge-types.ts';
+import { modelAnswerOf } from './model-answer.ts';
+import { blamesChange, blamesRepairedChange, isRepairedElsewhere, namesOnlySymptom } from './unproven-causes.ts';
 
-type Diagnoses = Pick<Knowledge, 'diagnoses'> & Partial<Pick<Knowledge, 'histories' | 'signals'>>;
+type Diagnoses = Pick<Knowledge, 'diagnoses'> &
+  Partial<Pick<Knowledge, 'histories' | 'signals' | 'drafts' | 'incidents' | 'decisions' | 'changesMade' | 'contexts'>>;
 
 /**
- * The one title of an incident for people: its impact, if one has been measured, and then its cause. It no longer changes
- * once a repair or an operator has confirmed the cause.
+ * The one title of an incident for people: its impact, if one has been measured, and then its cause, if one is known. It no
+ * longer changes once a repair or an operator has confirmed the cause.
  */
 export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Statement {
   const { title } = incident;
@@ -30,20 +33,56 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
     return statement('part-of', { ...title.values, title: own });
   }
   const { impactTitle } = knowledge.histories?.get(incident.id)?.confirmed ?? incident;
-  const cause = causeHeadline(knowledge, incident);
-  if (!impactTitle) return cause;
-  // Until it is diagnosed, an incident that such a signal has opened would say the same thing twice.
-  const repeatsImpact =
-    cause.code === 'trouble' && (cause.values.kind === 'slo-burn' || cause.values.kind === 'quorum-at-risk');
-  return repeatsImpact ? impactTitle : statement('each', { all: [impactTitle, cause] });
+  const cause = namedCauseOf(knowledge, incident);
+  if (!impactTitle) return causeHeadline(knowledge, incident);
+  // Such a title names a signal, which is no cause.
+  return cause === null || cause.code === 'trouble' ? impactTitle : statement('each', { all: [impactTitle, cause] });
 }
 
-/** The part of the title that names the cause, or the symptom while no cause is known. It holds still during a repair. */
+/** The title without the impact: the cause, or the symptom while no cause is known. It holds still during a repair. */
 export function causeHeadline(knowledge: Diagnoses, incident: Incident): Statement {
-  const history = knowledge.histories?.get(incident.id);
-  const fixed = history?.confirmed ?? history?.attempt;
-  // Records of earlier releases have no title of the cause.
-  return fixed?.title ?? incident.causeTitle ?? diagnosedTitle(incident, knowledge.diagnoses.get(incident.id));
+  const cause = namedCauseOf(knowledge, incident);
+  const symptom = inOwnNames(incident.title, incident.namePrefix);
+  if (cause !== null)
+    return isBlameByModel(cause) && !incident.impactTitle ? statement('each', { all: [symptom, cause] }) : cause;
+  const isDiagnosed =
+    modelAnswerOf(knowledge, incident.id) === null && namesOnlySymptom(titleCauseOf(knowledge, incident));
+  return isDiagnosed ? titleByRules(knowledge, incident) : symptom;
+}
+
+const modelBlames = { culprit: phrase('the model blames {0}'), change: phrase('the model blames a change of {0}') };
+
+const isBlameByModel = (title: Statement): boolean =>
+  Object.values(modelBlames).some((template) => hasTemplate(title, template));
+
+/** Records of earlier releases have no title of the cause. */
+const titleByRules = ({ diagnoses }: Diagnoses, incident: Incident): Statement =>
+  incident.causeTitle ?? diagnosedTitle(incident, diagnoses.get(incident.id));
+
+/**
+ * The cause as a title names it; null if none is known. A title reaches every reader, so it holds none of the model's words. What
+ * an engine or a program reports of the model's culprit says more than its name.
+ */
+export function namedCauseOf(knowledge: Diagnoses, incident: Incident): Statement | null {
+  const { confirmed, attempt } = knowledge.histories?.get(incident.id) ?? {};
+  if (confirmed) return confirmed.title;
+  const cause = titleCauseOf(knowledge, incident);
+  const answer = modelAnswerOf(knowledge, incident.id);
+  if (answer !== null) {
+    const { culprit, changeId, advice } = answer;
+    if (culprit === undefined) return null;
+    const isReported = cause?.condition !== undefined || cause?.kind === 'instance-crash';
+    if (isReported && !namesOnlySymptom(cause) && isSameEntity(cause.entity, culprit))
+      return titleByRules(knowledge, incident);
+    const isChange = changeId !== undefined || advice?.choices[0]?.action === 'undo';
+    return inOwnNames(templated(modelBlames[isChange ? 'change' : 'culprit'], culprit.id), incident.namePrefix);
+  }
+  if (attempt) return attempt.title;
+  const isUnproven =
+    (cause !== undefined && namesOnlySymptom(cause)) ||
+    blamesRepairedChange(knowledge, incident, cause) ||
+    isRepairedElsewhere(knowledge, incident, cause);
+  return isUnproven ? null : titleByRules(knowledge, incident);
 }
 
 /** The diagnosis that reports show: the confirmed one, or else the latest. The planner always reads the latest. */
@@ -72,7 +111,7 @@ function leadingCauseOf({ entity }: Incident, diagnosis: Diagnosis | null | unde
 }
 
 /** Whether the incident's own title says less than the cause: it names a signal, or a condition that no longer leads. */
-function namesOnlySymptom(incident: Incident, cause: RankedCause): boolean {
+function saysLessThan(incident: Incident, cause: RankedCause): boolean {
   const title = incident.title as Statement | string;
   // The event stream delivers titles as text. In every language, that of a signal begins with the entity.
   if (typeof title === 'string') return !cause.condition && title.startsWith(`${incident.entity.id}: `);
@@ -90,15 +129,14 @@ export function diagnosedTitle(
 ): Statement {
   const cause = leadingCauseOf(incident, diagnosis);
   const named = (title: Statement) => inOwnNames(title, incident.namePrefix);
-  if (cause === undefined || (cause.suspected && !cause.condition?.program) || !namesOnlySymptom(incident, cause))
+  if (cause === undefined || (cause.suspected && !cause.condition?.program) || !saysLessThan(incident, cause))
     return named(incident.title);
   if (!isBuiltInCause(cause.kind)) return named(cause.condition ? conditionTitle(cause.condition) : incident.title);
   const changes = blamed.slice(0, 1).filter(({ entity }) => isSameEntity(entity, cause.entity));
-  const isChange = cause.kind === 'bad-deploy' || cause.kind === 'config-error';
-  if (isChange && changes.length > 0 && incident.trust !== 'pushed') return changeTitleOf(incident, changes);
+  if (blamesChange(cause) && changes.length > 0 && incident.trust !== 'pushed') return changeTitleOf(incident, changes);
   return named(
     statement('diagnosed-title', {
-      template: causeTemplate(cause.kind, cause.evidenceAgainst),
+      template: causeTemplate(cause.kind, cause),
       entity: cause.entity.id,
       trust: incident.trust === 'pushed' ? 'pushed' : null,
     }),

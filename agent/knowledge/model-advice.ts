@@ -1,4 +1,5 @@
 import type { EntityRef, IncidentId } from '../../model/entity.ts';
+import { phrase } from '../../model/messages/language.ts';
 import type { ModelAdvice } from '../../model/plans/brief.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
 import type { ManualRepair } from '../../model/plans/moves.ts';
@@ -64,6 +65,12 @@ function isChoiceUnderWay({ incidents, decisions }: Knowledge, id: IncidentId): 
       ({ actions, approval }) => actions.size > 0 || approval?.state === 'requested' || approval?.state === 'approved',
     );
 }
+
+/** Why the guard asks if the model has named a risk. */
+export const riskNotes = {
+  ofPlan: phrase('the language model has named a risk of this plan'),
+  ofFault: phrase('the language model has named a risk of repairing this fault'),
+};
 
 /** A repair keeps the risk that the model named for it, or for the whole incident, because its replies are not kept as long. */
 export function withNamedRisk(knowledge: Knowledge, repair: ManualRepair): ManualRepair {

@@ -14,7 +14,7 @@ import { findEntities, formatEntityCandidates, impactView } from '../../views/im
 import { incidentView } from '../../views/incident.ts';
 import { incidentPage } from '../../views/incident-page.ts';
 import { inventoryView } from '../../views/inventory.ts';
-import { withInvestigation, withModelsReason } from '../../views/investigation.ts';
+import { withInvestigation } from '../../views/investigation.ts';
 import { modelsView } from '../../views/models.ts';
 import { type Overview, overviewOf } from '../../views/overview.ts';
 import { pipelineView } from '../../views/pipeline.ts';
@@ -201,16 +201,11 @@ function investigatedHandlers({
       const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
       const decisionId = explainedDecisionId(agent.knowledge(), id) ?? throwNotFound('decision', id);
       const view = decisionView(sources.knowledge, decisionId, sources.nowMs) ?? throwNotFound('decision', id);
-      return withModelsReason(withCard(sources, view), investigationsFor(agent, context.get('caller')));
+      return withCard(sources, view);
     },
     approvals({ context }) {
       const sources = sourcesFor(agent, context.get('caller'), clock.nowMs());
-      const lookup = investigationsFor(agent, context.get('caller'));
-      return {
-        approvals: approvalsView(sources.knowledge, sources.nowMs).map((view) =>
-          withModelsReason(withCard(sources, view), lookup),
-        ),
-      };
+      return { approvals: approvalsView(sources.knowledge, sources.nowMs).map((view) => withCard(sources, view)) };
     },
   };
 }

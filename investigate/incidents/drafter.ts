@@ -1,5 +1,6 @@
 import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
 import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import { investigatedIncidentOf } from '../../agent/knowledge/model-answer.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
 import { readBriefReply } from '../../agent/plan/model/reply.ts';
 import type { ModelRequest } from '../../agent/plan/model/request.ts';
@@ -10,12 +11,13 @@ import type { Incident } from '../../model/incident.ts';
 import type { InvestigationReport } from '../../model/investigation/findings.ts';
 import type { InvestigationToolCall, LlmUsage } from '../../model/investigation/investigation.ts';
 import { inLanguage } from '../../model/messages/language.ts';
+import { findsNothingToDo } from '../../model/plans/brief.ts';
 import { sum } from '../../model/statistics.ts';
 import { dayMs } from '../../model/time.ts';
 import type { InvestigationStore } from '../../stores/investigations-sqlite.ts';
 import type { InvestigationTranscript } from '../../views/answers/investigator.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
-import { type InvestigationView, investigatedIncidentOf, investigationView } from '../../views/investigation.ts';
+import { type InvestigationView, investigationView } from '../../views/investigation.ts';
 import type { QueryContext } from '../../views/query/query-context.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
 import { totalLlmUsage } from '../llm/budget.ts';
@@ -125,7 +127,9 @@ export class Drafter {
     const read = 'text' in reply ? readBriefReply(reply.text, question, subjects) : null;
     if (read !== null && !('error' in read)) {
       const report = inLanguage(consultant.access.language ?? 'en', () => reportOf(read, question, citable));
-      save(refused ? correctedReport(report, refused) : report);
+      // A reply that only sees the recovery must not replace the cause.
+      if (refused) save(correctedReport(report, refused));
+      else if (!findsNothingToDo(read.advice) || store.report(incident) === null) save(report);
     }
     const looks = [{ ...briefAsToolResult(request.user), startMs: atMs, endMs: atMs }, ...(tools?.looks ?? [])];
     const transcriptId = this.#keepTranscript(context, incident, number, { looks, steps, spent });

@@ -25,8 +25,8 @@ export function reportOf(reply: BriefReply, question: BriefQuestion, citable: Ci
     return does === undefined ? id : renderStatement(does);
   };
   return {
-    // Pages and cards show the cause, and an approver must read the risk.
-    cause: [reply.cause, reply.risk].filter(Boolean).map(displayable).join(' '),
+    cause: displayable(reply.cause),
+    ...(reply.risk !== '' && { risk: displayable(reply.risk) }),
     evidence: citedLines(reply, citable),
     ruledOut: reply.harmful.map(({ id, why }) => displayable([doesOf(id), why].filter(Boolean).join(': '))),
     nextSteps: reply.fix === '' ? [] : [displayable(reply.fix)],

@@ -7,6 +7,13 @@ import type { Statement } from '../statement.ts';
 
 type EvidenceTexts = readonly { readonly text: Statement | string }[];
 
+interface CauseEvidence {
+  readonly evidenceFor?:
+    | readonly { readonly text: Statement | string; readonly signalId?: string | null }[]
+    | undefined;
+  readonly evidenceAgainst?: EvidenceTexts | undefined;
+}
+
 /**
  * The title of a cause, such as `worker-5 leaked memory`. A cause that is not built in uses its condition's title, or
  * else its id.
@@ -15,15 +22,25 @@ export function causeTitle(
   kind: string,
   name: string,
   condition?: Pick<ReportedCondition, 'title' | 'entity' | 'reason' | 'object'>,
-  evidenceAgainst?: EvidenceTexts,
+  evidence?: CauseEvidence,
 ): string {
-  if (isBuiltInCause(kind)) return translated(causeTemplate(kind, evidenceAgainst)).replace('*', () => name);
+  if (isBuiltInCause(kind)) return translated(causeTemplate(kind, evidence)).replace('*', () => name);
   return condition === undefined ? `${name}: ${kind}` : renderStatement(conditionTitle(condition));
 }
 
-/** The title template of a built-in cause. An exit code of a graceful shutdown is not called a crash. */
-export function causeTemplate(kind: BuiltInCause, evidenceAgainst: EvidenceTexts = []): string {
-  return isGracefulExit(evidenceAgainst) ? phrase('* exited') : causeTraits[kind].title;
+/**
+ * The title template of a built-in cause. An exit code of a graceful shutdown is not called a crash, and a kill at the memory
+ * limit is called a leak only if the usage was seen to grow.
+ */
+export function causeTemplate(
+  kind: BuiltInCause,
+  { evidenceFor = [], evidenceAgainst = [] }: CauseEvidence = {},
+): string {
+  if (isGracefulExit(evidenceAgainst)) return phrase('* exited');
+  const ids = kind === 'memory-leak' ? evidenceFor.flatMap(({ signalId }) => signalId ?? []) : [];
+  const isOnlyKilled =
+    ids.some((id) => id.includes('killed-for-memory')) && ids.every((id) => /killed-for-memory|peer-outlier/.test(id));
+  return isOnlyKilled ? phrase('* ran out of memory') : causeTraits[kind].title;
 }
 
 export const isGracefulExit = (evidenceAgainst: EvidenceTexts): boolean =>

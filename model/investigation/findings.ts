@@ -23,6 +23,8 @@ export type DraftDiff = readonly {
 /** What the model found. It quotes logs and settings, so it is stored outside the journal, which every reader sees. */
 export interface InvestigationReport extends DraftBlame {
   readonly cause: string;
+  /** Why a person should decide on the repair. Up to release 0.7, it is the end of `cause`. */
+  readonly risk?: string;
   /** The cited facts as the tools returned them, each after its source. */
   readonly evidence: readonly string[];
   readonly ruledOut: readonly string[];

@@ -63,6 +63,7 @@ import { netTexts } from './ko/net.ts';
 import { nodeAutoscalerTexts } from './ko/node-autoscalers.ts';
 import { nodeBudgetTexts } from './ko/node-budget.ts';
 import { nodeCostTexts } from './ko/node-costs.ts';
+import { oneVoiceTexts } from './ko/one-voice.ts';
 import { orderTexts } from './ko/orders.ts';
 import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
@@ -210,6 +211,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...commandsFileTexts,
   ...briefSettingTexts,
   ...keepTexts,
+  ...oneVoiceTexts,
   ...writtenCardTexts,
   ...writtenStepTexts,
   ...writtenGuardTexts,

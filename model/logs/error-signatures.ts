@@ -178,3 +178,7 @@ export const errorSignatureOf = (text: string): ErrorSignature | undefined =>
 
 /** The advice for an error that has no signature. */
 export const unknownErrorHint = phrase('Resolve the error in its log');
+/** The advice of every fault of a drafted profile. */
+export const draftedFaultHint = phrase(
+  "A drafted profile names this fault. Check the evidence against the program's manual.",
+);

@@ -74,6 +74,10 @@ export interface ModelAdvice {
   readonly namesRisk?: true;
 }
 
+/** Whether a reply sees no harm and waits, as it does once a fault has passed. */
+export const findsNothingToDo = ({ isHarmed, choices }: ModelAdvice): boolean =>
+  !isHarmed && choices[0]?.action === 'wait';
+
 /**
  * What the model may write beyond its choices: an entry as one step of several, a command, a reading command, a setting, any
  * other action of the catalogue, or a patch.

@@ -1,3 +1,7 @@
+import { incidentNotification } from '../../agent/execute/incident-notification.ts';
+import { addFindings } from '../../investigate/incidents/page-findings.ts';
+import { inLanguage } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
 import { afterAll, assert, expect, test } from 'vitest';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { readBriefReply } from '../../agent/plan/model/reply.ts';
@@ -64,6 +68,31 @@ test('a repair is announced when it awaits approval and when it expires, once ea
   const ofRepair = notices.filter(({ note }) => note.decisionId !== null);
   expect(ofRepair.map(({ note }) => note.key?.split('-').at(-1))).toEqual(['requested', 'expired']);
   expect(JSON.stringify(run.rows)).not.toMatch(/licence/i);
+});
+
+test("a message gets the model's words as it is sent, in place of the journal's lines", async () => {
+  const says = { harmed: true, cause, fix: 'Renew it.', risk: 'A start\nlocks the "seat".', choices: [] };
+  const { until, run, records, investigations } = investigating([() => ({ says })]);
+  await until(() => records().length > 0);
+  const [incident] = openIncidents(run.knowledge);
+  const { title, text, ...about } = incidentNotification(run.shell.agent, incident!, null, run.nowMs);
+  for (const language of ['en', 'ko'] as const) {
+    const journalled = inLanguage(language, () => renderForDisplay(text).join('\n'));
+    const sent = addFindings({ ...about, title: '', text: journalled }, investigations, language).text;
+    expect(journalled).not.toMatch(/licence|Renew|seat/);
+    expect(sent.split('\n')).toHaveLength(text.length);
+    expect(sent.match(/(?<=: )".*"$/gm)).toEqual([`"A start locks the 'seat'."`, `"${cause}"`, '"Renew it."']);
+  }
+});
+
+test('a later reply that only sees the recovery does not replace the cause', async () => {
+  const fault = { harmed: true, cause, choices: [] };
+  const calm = { harmed: false, cause: 'It works again.', choices: [] };
+  const { view, until, draft, records } = investigating([() => ({ says: fault }), () => ({ says: calm })]);
+  await until(() => records().length > 0);
+  await draft();
+  expect(records().map((record) => record.draft?.finding)).toEqual(['fault', 'calm']);
+  expect(view()?.cause).toBe(cause);
 });
 
 test('a failure shows on the incident, and is retried only if it may pass', async () => {

@@ -1,3 +1,4 @@
+import { Night } from '../fixtures/task-stack/night.ts';
 import { expect, test } from 'vitest';
 import type { Observation } from '../../model/observation.ts';
 import { buildIncidentReport } from '../../views/report.ts';
@@ -40,6 +41,24 @@ test('each first screen lists every workload, and calls none healthy whose work 
 test('all is well only where work is counted', () => {
   const headlineOf = (countsWork: boolean) => screensOf(new WatchedStack({ countsWork }).run(140)).web.markup;
   expect([true, false].map((countsWork) => headlineOf(countsWork).includes('All is well'))).toEqual([true, false]);
+});
+
+test('all is not well while a workload lacks a replica, even before an incident opens', () => {
+  const night = new Night({});
+  expect(screensOf(night.watched).web.markup).toContain('All is well');
+  night.exit('worker-1');
+  const shown = Array.from({ length: 12 }, () => screensOf(night.run(1).watched)).filter(({ overview }) =>
+    overview.workloads?.some(({ health }) => health !== 'ok'),
+  );
+  expect(shown[0]?.overview.openIncidents).toEqual([]);
+  for (const { web } of shown) expect(web.markup).not.toContain('All is well');
+});
+
+test('the web UI states the cause directly below the headline, and the impact only once', () => {
+  const { markup } = outage.web;
+  expect(markup.indexOf('data-row="where"')).toBeGreaterThan(0);
+  expect(markup.indexOf('data-row="where"')).toBeLessThan(markup.indexOf('<div class="situation">'));
+  expect(/data-row="impact">.*?<\/dd>/s.exec(markup)?.[0] ?? '').not.toContain(outage.overview.situation.headline);
 });
 
 test('SLOs that have counted nothing yet are not taken for missing SLIs', () => {

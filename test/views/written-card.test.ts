@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { writtenOfferPage } from '../../agent/execute/follow-up-notice.ts';
 import { approvalLines } from '../../agent/knowledge/briefing/offers.ts';
 import { summarizeFault } from '../../agent/knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../../agent/knowledge/briefing/summary-rows.ts';
-import { writtenOfferPage } from '../../agent/knowledge/briefing/written-offer-page.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import type { Notification } from '../../model/alerts/paging.ts';
@@ -173,7 +173,7 @@ describe('a page', () => {
       note: { severity: 2, title: 'down', text, incidentId: incident.id, decisionId: null, reason: null, rung: 1, to },
     });
     const due = (...pages: Notification[]) =>
-      writtenOfferPage({ knowledge: knowing([...writtenRecords(), ...pages]) }, incident, nowMs);
+      writtenOfferPage({ knowledge: knowing([...writtenRecords(), ...pages]), nowMs }, incident);
     const first = paged('1', startMs, 'no repair');
     const page = due(first)!;
     const text = renderForDisplay(page.text).join('\n');

@@ -10,7 +10,7 @@ import { currentDecisions } from '../../views/current-decisions.ts';
 import { decisionView } from '../../views/decision.ts';
 import { appendIncidentResolution, type IncidentView, incidentView } from '../../views/incident.ts';
 import { alertDetailLines, precedingChangeText, relatedAlertText } from '../../views/incident-background.ts';
-import { investigationCauseLines, investigationHeading, investigationRows } from '../../views/investigation.ts';
+import { investigationHeading, investigationRows } from '../../views/investigation.ts';
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionText } from '../../views/options.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
@@ -158,8 +158,7 @@ function briefingBlocks(id: IncidentId, snapshot: UiSnapshot, ui: UiState): Deta
     const [margin = ''] = /^.*? {2,}/.exec(line) ?? [];
     return labelledRow(styledSpan(margin, 'strong'), line.slice(margin.length));
   });
-  const modelCause = investigationCauseLines(shownView(ui).investigation).map((line) => detailBlockRow(1, line));
-  return [{ title: t`SUMMARY`, rows: [...modelCause, ...rows], written: steps.flatMap(({ written = [] }) => written) }];
+  return [{ title: t`SUMMARY`, rows, written: steps.flatMap(({ written = [] }) => written) }];
 }
 
 function writtenBlock({ written, afterRepair = [] }: IncidentView): DetailBlock | null {

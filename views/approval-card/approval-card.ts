@@ -94,7 +94,9 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
   const isWritten = isWrittenPlan(plan);
   // The written steps describe themselves.
   const others = { ...plan, steps: plan.steps.filter(({ action }) => !isWrittenAction(action.name)) };
-  const why = (isWritten ? null : undiagnosedWhyLines(sources, decision)) ?? linesOf('cause', 'changed', 'evidence');
+  const why =
+    (isWritten || summary.causeBy === 'model' ? null : undiagnosedWhyLines(sources, decision)) ??
+    linesOf('cause', 'changed', 'evidence');
   return [
     row('warning', linesOf('danger').length > 0 ? t`Danger` : t`Caution`, [
       ...linesOf('danger'),
@@ -135,7 +137,7 @@ function notesOf(plan: Plan, { approval }: Decision, summary: FaultSummary, caus
   const others = approval?.state === 'requested' ? (summary.repair?.otherReasons ?? []) : [];
   return [
     ...others.map((why) => renderStatement(inOwnersNames(why, summary))),
-    ...(cause ? [`${causeText(cause)} (${confidenceLevelText(cause.confidence)})`] : []),
+    ...(cause && summary.causeBy !== 'model' ? [`${causeText(cause)} (${confidenceLevelText(cause.confidence)})`] : []),
     ...(rehearsal.status === 'rehearsed' || plan.graphRehearsal
       ? []
       : [t`not rehearsed: ${renderStatement(rehearsal.why)}`]),
@@ -207,7 +209,7 @@ function affectsLines({ steps, blastRadius }: Plan, summary: FaultSummary): stri
   }
   const names = renderStatement(inOwnersNames(someNamesOf(instances), summary));
   return healthyInstances.length === 0
-    ? [t`${names}; no healthy instance`]
+    ? [t`${names}; it stops nothing that is healthy`]
     : [t`${names}; ${healthyInstances.length} healthy, ${percentText(capacityRatio)} of capacity`];
 }
 

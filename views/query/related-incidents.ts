@@ -72,7 +72,7 @@ export function incidentCauseText({ knowledge }: Pick<ToolScope, 'knowledge'>, i
   const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
   return isSymptom
     ? renderStatement(conditionTitle(condition))
-    : words.cause(kind, entity.id, condition, diagnosed?.evidenceAgainst);
+    : words.cause(kind, entity.id, condition, diagnosed);
 }
 
 export function decisionStepsText({ plan }: Decision): string {

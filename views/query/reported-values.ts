@@ -1,11 +1,13 @@
 import { journalIndexes } from '../../agent/knowledge/journal-index.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { ModelWordsLookup } from '../../agent/knowledge/model-answer.ts';
 import type { Action } from '../../model/action.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isWrittenPlan } from '../../model/plans/written-steps.ts';
 import type { JournalRow } from '../../model/record.ts';
 import type { AgentApi } from '../agent-api.ts';
+import { modelWordsIn } from '../investigation.ts';
 import type { QueryContext } from './query-context.ts';
 import type { ReadAccess } from './read-access.ts';
 
@@ -71,8 +73,10 @@ export const contextReadBy = (reader: ReadAccess, context: QueryContext): QueryC
 /** The agent as one request of this reader sees it. */
 export function agentReadBy<Api extends AgentApi>(reader: ReadAccess, agent: Api): Api {
   const knowledge = knowledgeReadBy(reader, agent.knowledge());
+  const modelWordsOf: ModelWordsLookup = (id) => modelWordsIn(agent.investigator.investigationOf(id, reader));
   return {
     ...agent,
+    modelWordsOf,
     knowledge: () => knowledge,
     queryContext: () => ({ ...agent.queryContext(), knowledge }),
     entity: (entity) => agent.entity(entity, knowledge),

@@ -1,8 +1,10 @@
+import { modelCauseLine } from '../../agent/knowledge/briefing/model-lines.ts';
 import { inPlainWords, withoutRepeatedExitCode } from '../../agent/knowledge/briefing/plain-words.ts';
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
 import { dated, datedEvidence } from '../../agent/knowledge/dated-figures.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { causeHeadline, titleCauseOf } from '../../agent/knowledge/incident-title.ts';
+import { modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
 import { entityKey, isSameEntity } from '../../model/entity.ts';
 import { diagnosisConfidenceMin, type Incident, type RankedCause } from '../../model/incident.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
@@ -26,6 +28,7 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
   const burns = ({ incidentId }: SituationCause) => burning.some(({ id }) => id === incidentId);
   const named = new Set(leading.map(faultKey));
   const further = incidents
+    .filter(({ id }) => modelAnswerOf(sources.knowledge, id) === null)
     .flatMap((one) => [...furtherCauses(sources, one), ...earlierCauses(sources, one)])
     .filter((one) => !named.has(faultKey(one)));
   return [...Map.groupBy([...leading, ...further], (one) => `${faultKey(one)} ${one.title}`).values()]
@@ -47,7 +50,12 @@ export function causesOf(sources: SituationSources, incidents: readonly Incident
 function leadingCause(sources: SituationSources, incident: Incident): SituationCause {
   const { id, severity, state, pendingRecovery } = incident;
   const cause = titleCauseOf(sources.knowledge, incident);
-  const detail = cause ? firstTwo(evidenceLines(sources, cause, incident.id)) : undiagnosedText(sources, incident);
+  const answer = modelAnswerOf(sources.knowledge, id);
+  const detail = answer
+    ? renderStatement(inOwnNames(modelCauseLine(answer, sources.modelWordsOf?.(id) ?? null), incident.namePrefix))
+    : cause
+      ? firstTwo(evidenceLines(sources, cause, incident.id))
+      : undiagnosedText(sources, incident);
   return {
     incidentId: id,
     incidentIds: [id],

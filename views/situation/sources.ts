@@ -1,4 +1,5 @@
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
+import type { ModelWordsLookup } from '../../agent/knowledge/model-answer.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Rendered } from '../../model/messages/render.ts';
@@ -15,11 +16,14 @@ export interface SituationSources {
   readonly series?: QueryContext['series'];
   /** The new log lines of an incident that the reader may see. Absent if there are many readers. */
   readonly logLinesOf?: ((id: IncidentId) => readonly NewLogLine[]) | undefined;
+  /** Absent if there are many readers. */
+  readonly modelWordsOf?: ModelWordsLookup | undefined;
   /** Absent if the reader is unknown, or if there are many. */
   readonly mayUse?: ((cli: string) => boolean) | undefined;
 }
 
-export type SituationApi = Pick<AgentApi, 'queryContext' | 'status' | 'knowledge'> & Pick<SituationSources, 'mayUse'>;
+export type SituationApi = Pick<AgentApi, 'queryContext' | 'status' | 'knowledge'> &
+  Pick<SituationSources, 'mayUse' | 'modelWordsOf'>;
 
 export function situationSourcesOf(api: SituationApi, atMs?: number) {
   const { nowMs, inventory, series } = api.queryContext();
@@ -30,5 +34,6 @@ export function situationSourcesOf(api: SituationApi, atMs?: number) {
     inventory,
     series,
     mayUse: api.mayUse,
+    modelWordsOf: api.modelWordsOf,
   };
 }

@@ -7,10 +7,13 @@ import {
   remediationBlocksOfIncident,
 } from '../../agent/knowledge/blocks.ts';
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
+import { alreadyDone, nextStepOf, rollbackAdviceOf } from '../../agent/knowledge/briefing/next-step.ts';
+import { applicationsOfIncident, withoutWorkOfOthers } from '../../agent/knowledge/briefing/work-impacts.ts';
 import { attemptsFor } from '../../agent/knowledge/incident-attempts.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { isRuledOutByModel, modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
 import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
 import { manualRollbackOf } from '../../model/changes/deploys.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -20,6 +23,7 @@ import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
+import { hasTemplate } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';
 import { decisionState } from '../decision.ts';
@@ -96,6 +100,7 @@ function heldPlans(sources: SituationSources, incident: Incident, isAtHome: (one
   const all = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id) ?? []);
   return [...new Map(all.map((one) => [actionsKey(one), one])).values()].filter((one) => {
     if (one.outcome !== null || one.actions.size > 0 || isPageOnlyPlan(one.plan)) return false;
+    if (isRuledOutByModel(sources.knowledge, one.plan)) return false;
     if (one.approval?.state === 'withdrawn' || one.approval?.state === 'superseded') return false;
     const isCurrent = isLatestPlan(sources, one) && incident.state !== 'open' && incident.state !== 'abstained';
     return isCurrent || (isAtHome(one) && denialsOf(sources, one).length > 0);
@@ -227,13 +232,14 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     const needsYou = nowMs - incident.atMs > recoveryMsMax && needsPerson(sources, incident);
     return { ...base, ...texts, state: 'verifying', needsYou, blocks: blocks.map((block) => stepBlock(block, id)) };
   }
-  const rollback = manualRollbackOf(likelyChangesOf(knowledge, id));
+  const rollback = rollbackAdviceOf(knowledge, incident).length > 0 && manualRollbackOf(likelyChangesOf(knowledge, id));
   if (rollback) {
     const texts = { title: t`Roll back the whole deploy`, stateText: t`the agent cannot write all of it` };
     const commands = [{ kind: 'shell', label: t`Command`, cli: rollback.command } as const, show];
     return { ...base, ...texts, state: 'manual', needsYou: needsPerson(sources, incident, true), blocks: [], commands };
   }
-  if (blocks.length === 0) {
+  const choice = modelAnswerOf(knowledge, id)?.advice?.choices[0];
+  if (blocks.length === 0 && (choice === undefined || choice.target !== null)) {
     const texts = { title: t`Watch: ${title}`, stateText: t`the agent is looking for the next step` };
     return { ...base, ...texts, state: 'waiting', needsYou: false, blocks: [] };
   }
@@ -248,19 +254,45 @@ function manualStep(sources: SituationSources, incident: Incident): NextStep | n
     };
     return { ...base, ...texts, state: 'manual', needsYou: needsPerson(sources, incident), blocks: [], commands };
   }
-  const tried = blocks[0]!.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
-  const fix = titleCauseOf(knowledge, incident)?.condition?.fix;
+  const tried = blocks[0]?.code === 'PLAN_NOT_SUCCEEDED' ? lastDecision(knowledge, incident) : null;
+  const { text, cli, isFix } = adviceFor(sources, incident);
+  const commands = cli === undefined ? [] : [{ kind: 'shell', label: t`Command`, cli } as const];
   return {
     ...base,
     state: 'manual',
     needsYou: needsPerson(sources, incident),
-    title: fix ? renderStatement(fix.text) : t`Investigate: ${title}`,
-    helps: fix ? t`for: ${title}` : '',
+    title: text ?? t`Investigate: ${title}`,
+    helps: isFix ? t`for: ${title}` : '',
     stateText: tried ? t`${tried.id} did not help: ${planTitle(tried.plan)}` : t`the agent has no plan`,
     blocks: blocks
       .filter(({ code }) => code !== 'PLAN_NONE' && code !== 'PLAN_NOT_SUCCEEDED')
       .map((block) => stepBlock(block, id)),
-    commands: fix?.command ? [{ kind: 'shell', label: t`Command`, cli: shellQuote(fix.command) }, show] : [show],
+    commands: [...(isFix ? commands : usableCommands(sources, commands)), show],
+  };
+}
+
+/** The page's next step as a title and a command. A finding's own fix says more than where to look. */
+function adviceFor(sources: SituationSources, incident: Incident) {
+  const { knowledge, inventory, status } = sources;
+  const work = applicationsOfIncident(status?.applications ?? [], inventory, incident);
+  const applications = withoutWorkOfOthers(work, incident, knowledge.incidents.values());
+  const lines = nextStepOf(sources, {
+    incident,
+    decision: null,
+    cause: titleCauseOf(knowledge, incident),
+    applications,
+  });
+  const steps = lines.filter((line) => line.code !== 'condition-runbook' && !hasTemplate(line, alreadyDone));
+  const index = Math.max(
+    0,
+    steps.findIndex(({ code }) => code === 'condition-fix'),
+  );
+  const [step, command] = steps.slice(index);
+  const text = step?.code === 'condition-fix' ? step.values.why : step;
+  return {
+    text: text === undefined ? undefined : withOwnNames(renderStatement(text), sharedNamePrefix(sources)),
+    cli: command?.code === 'command' || command?.code === 'fix-command' ? String(command.values.command) : undefined,
+    isFix: step?.code === 'condition-fix',
   };
 }
 

@@ -7,7 +7,6 @@ import { approvalSubjectId } from '../../views/approval-confirmation.ts';
 import { rolloutOfApproval } from '../../views/approvals.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { writtenHtml } from '../../views/html/written-text.ts';
-import { withModelsReason } from '../../views/investigation.ts';
 import { incidentPages } from '../../views/sent-pages.ts';
 import type { NextStep, OfferedCommand, StepBlock } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml, shortcutKeyHtml } from '../dialog.ts';
@@ -23,7 +22,7 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
     const key = (letter: string) => (step === (firstRequest ?? steps[0]) ? letter : '');
     const isLeading =
       props.knowledge.incidents.has(incidentId) && steps.find((one) => one.incidentId === incidentId) === step;
-    const card = state === 'approval' ? cardWithCause(props, decisionId!) : null;
+    const card = state === 'approval' ? cardOf(props, decisionId!) : null;
     const rollout = card && rolloutOfApproval(props.knowledge, card.id);
     const change = rollout
       ? html`${rolloutPlanHtml(rollout)}<small>${renderForDisplay(props.knowledge.decisions.get(decisionId!)?.verdict?.why ?? null)}</small>`
@@ -40,10 +39,8 @@ ${writtenHtml(step.written)}${step.blocks.map((block) => blockHtml(block, state)
   });
 }
 
-function cardWithCause({ agent, pendingInvestigations, quotedId, newLogLines = [] }: WebScreenProps, id: DecisionId) {
-  const card = approvalCardOf(agent, id, (incidentId) => (incidentId === quotedId ? newLogLines : []));
-  return card && withModelsReason({ id, card }, (incidentId) => pendingInvestigations?.[incidentId] ?? null).card;
-}
+const cardOf = ({ agent, quotedId, newLogLines = [] }: WebScreenProps, id: DecisionId) =>
+  approvalCardOf(agent, id, (incidentId) => (incidentId === quotedId ? newLogLines : []));
 
 export function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: NextStep['state']): Html {
   if (rule === 'approval' || !['blocked', 'approval'].includes(state)) return html`<p>${why}</p>`;

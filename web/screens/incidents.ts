@@ -11,7 +11,6 @@ import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
 import { appendIncidentResolution, datedDiagnosis, recordedDiagnosisOf } from '../../views/incident.ts';
-import { investigationCauseLines } from '../../views/investigation.ts';
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionsOf, optionText } from '../../views/options.ts';
 import { recallWithSimilar } from '../../views/query/similar-incidents.ts';
@@ -114,9 +113,8 @@ function firstScreenHtml(
 ): Html {
   const { agent, knowledge, nowMs, newLogLines: logLines } = props;
   const briefing = briefingOf(situationSourcesOf(agent, nowMs), incident, { steps, logLines });
-  const modelCause = investigationCauseLines(props.investigation).map((line) => html`<p>${line}</p>`);
   return html`<p class="crumb">${incident.id} · SEV${incident.severity} · ${t`open ${coarseDurationText(nowMs - incident.openedAtMs)}`}</p>
-<h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${modelCause}${briefingHtml(briefing, cards)}`;
+<h1 class="tight">${incidentTitle(knowledge, incident)}</h1>${briefingHtml(briefing, cards)}`;
 }
 
 function keepSection({ knowledge }: WebScreenProps, incident: Incident): Html | null {

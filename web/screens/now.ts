@@ -62,7 +62,7 @@ export function webHomeScreen(props: WebScreenProps): Html {
   const gaps = [unmeasuredText(unlisted), missingSliText(status)].flatMap((text) => (text ? html`<p>${text}</p>` : []));
   const work = workloads.length + gaps.length === 0 ? null : html`${workloadsHtml(workloads)}${gaps}`;
   const warn = (text: string) => html`<p class="warning">${text}</p>`;
-  return html`${summaryHeadline(props, warnings.length + notes.length > 0)}
+  return html`${summaryHeadline(props, warnings.length + notes.length > 0 || workloads.some(({ health }) => health !== 'ok'))}
 ${warnings.map(warn)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
 <div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [nothingBreaksText(status.predictionHorizonMs)] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
@@ -80,7 +80,7 @@ function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned:
   }
   if (hasNoRecentData(status)) return headlineHtml(t`The cluster is not reporting.`);
   if (situation.level === 'unknown') return headlineHtml(situation.headline);
-  const isHealthy = !isWarned && isAllWorkGood(status) && !situation.steps.some(({ needsYou }) => needsYou);
+  const isHealthy = !isWarned && isAllWorkGood(status) && situation.steps.length === 0;
   const ages = Object.values(status.dataAgeMs).filter((age) => age !== null);
   const lastUpdate =
     ages.length === 0

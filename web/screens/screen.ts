@@ -29,8 +29,6 @@ export interface WebScreenProps {
   /** The incident that those lines belong to. */
   readonly quotedId?: string | undefined;
   readonly abnormalSeries?: readonly AbnormalSeries[];
-  /** Of the incidents whose plans await approval, as the caller may see them. */
-  readonly pendingInvestigations?: Readonly<Record<string, InvestigationView | null>>;
   readonly query: Readonly<Record<string, string | undefined>>;
 }
 

@@ -1,6 +1,6 @@
 import { entityKey } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { type Briefing, type BriefingRow, leadingBriefing, restOfSituation } from '../../views/briefing.ts';
+import { type Briefing, type BriefingRow, leadingBriefing, restOfSituation, withoutHeadline } from '../../views/briefing.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { impactText } from '../../views/situation/text.ts';
@@ -42,11 +42,11 @@ export function situationHtml(props: WebScreenProps, work: Html | null): Html {
       foldedList('causes', causes, 3, (cause) => causeHtml(props, cause)),
     ),
   ];
-  return html`<div id="situation">${briefingHtml(briefing, stepCards(props, shown), heading, work)}${others.filter((part) => part !== null)}</div>`;
+  return html`<div id="situation">${briefingHtml(briefing && withoutHeadline(briefing, situation), stepCards(props, shown), heading, work)}${others.filter((part) => part !== null)}</div>`;
 }
 
 /**
- * The first step comes before everything else, so that its buttons are on the first screen of a phone.
+ * The cause and the first step come before everything else, so that they and the buttons are on the first screen of a phone.
  * @param cards the steps, with their buttons
  */
 export function briefingHtml(
@@ -58,16 +58,19 @@ export function briefingHtml(
   const { rows = [], chart } = briefing ?? {};
   const linesOf = ({ lines }: BriefingRow) =>
     lines.map(({ kind, text }) => (kind === 'text' ? html`<p>${text}</p>` : html`<p><code>${text}</code></p>`));
-  const facts = rows
-    .filter(({ key, lines }) => key !== 'next' && lines.length > 0)
-    .map((row) => html`<dt>${row.label}</dt><dd data-row="${row.key}">${linesOf(row)}</dd>`);
+  const factsOf = (isCause: boolean) => {
+    const facts = rows
+      .filter(({ key, lines }) => key !== 'next' && (key === 'where') === isCause && lines.length > 0)
+      .map((row) => html`<dt>${row.label}</dt><dd data-row="${row.key}">${linesOf(row)}</dd>`);
+    return facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`;
+  };
   const advice = rows.filter(({ key }) => key === 'next').flatMap(linesOf);
   const [first = null, ...later] = cards;
   const next = first === null && advice.length === 0 ? null : sectionHtml(heading, html`${advice}${first}`);
   const more = later.length === 0 ? null : sectionHtml(t`Other steps`, html`${later}`);
   const figure = chart ? situationChartHtml(chart) : null;
   const isOnCard = figure !== null && cards.some((card) => String(card).includes(String(figure)));
-  return html`<div class="situation">${next}${work}${facts.length === 0 ? null : html`<dl class="facts">${facts}</dl>`}${isOnCard ? null : figure}${more}</div>`;
+  return html`${factsOf(true)}<div class="situation">${next}${work}${factsOf(false)}${isOnCard ? null : figure}${more}</div>`;
 }
 
 function foldedList<Item>(

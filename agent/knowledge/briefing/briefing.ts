@@ -1,18 +1,20 @@
-import { conditionTitle, summaryStatement } from '../../../model/conditions/condition-lines.ts';
-import { type Evidence, type Incident, isBuiltInCause, type RankedCause } from '../../../model/incident.ts';
-import { causeTemplate } from '../../../model/incidents/cause-title.ts';
-import type { Inventory } from '../../../model/inventory.ts';
+import { summaryStatement } from '../../../model/conditions/condition-lines.ts';
+import type { Evidence, Incident, RankedCause } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
-import { type Statement, statement, templated } from '../../../model/statement.ts';
+import { type Statement, statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import { dated, datedEvidence } from '../dated-figures.ts';
 import { isRequestIncident } from '../incident-queries.ts';
 import { causeHeadline } from '../incident-title.ts';
-import type { Knowledge } from '../knowledge.ts';
-import { manualRepairOf, manualRollbackLines, recentStops, whatChanged } from './changes.ts';
+import type { Decision } from '../knowledge.ts';
+import { blamesRepairedChange } from '../unproven-causes.ts';
+import { faultCauseOf } from './cause.ts';
+import { manualRepairOf, recentStops, unblamedChangeLines, whatChanged } from './changes.ts';
 import { earlierFaultLines } from './earlier-fault.ts';
-import { inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
+import { rollbackAdviceOf } from './next-step.ts';
+import { distinctLines, inPlainWords, withoutRepeatedExitCode } from './plain-words.ts';
+import type { SummaryScope } from './summary-subject.ts';
 import { describeUnharmedWork, workloadsOfIncident } from './work-impacts.ts';
 
 /*
@@ -22,7 +24,7 @@ import { describeUnharmedWork, workloadsOfIncident } from './work-impacts.ts';
 
 const questions = [
   ['impact', phrase('Impact')],
-  ['where', phrase('Where')],
+  ['where', phrase('Cause')],
   ['changed', phrase('Changed')],
   ['evidence', phrase('Evidence')],
   ['next', phrase('To do')],
@@ -36,12 +38,6 @@ interface Answer {
   readonly lines: readonly Statement[];
 }
 
-interface Scope {
-  readonly knowledge: Knowledge;
-  readonly nowMs: number;
-  readonly inventory?: Inventory | null;
-}
-
 interface Given {
   /** Lost SLOs, quorums and resources, with the ids of the entities that they name. */
   readonly impacts: readonly Statement[];
@@ -51,6 +47,8 @@ interface Given {
   readonly next: readonly Statement[];
   readonly evidenceMax: number;
   readonly cause: RankedCause | undefined;
+  /** The repair on offer. */
+  readonly decision: Decision | null;
   /** Newer figures than those with which a signal was raised, if there are any. */
   readonly currentFigures?: (signalId: string | null) => Statement[] | undefined;
 }
@@ -58,7 +56,7 @@ interface Given {
 export const impactsMax = 3;
 export const noSymptomLeft = phrase('no symptom is left');
 
-export function briefIncident(scope: Scope, incident: Incident, given: Given): Answer[] {
+export function briefIncident(scope: SummaryScope, incident: Incident, given: Given): Answer[] {
   const { knowledge } = scope;
   const { cause, impacts, impactedIds } = given;
   const isOpen = incident.resolvedAtMs === null;
@@ -77,20 +75,29 @@ export function briefIncident(scope: Scope, incident: Incident, given: Given): A
   const or = (lines: Statement[], nothing: Statement) =>
     lines.length === 0 && isOpen && !isRequestIncident(incident) ? [nothing] : lines;
   const repair = manualRepairOf(knowledge, incident);
-  const lines: Record<BriefingQuestion, Statement[]> = {
+  const { applications, decision } = given;
+  const stated = isRequestIncident(incident)
+    ? { by: 'rules', lines: [causeHeadline(knowledge, incident)] }
+    : faultCauseOf(scope, { incident, cause, decision, applications });
+  const isByModel = stated.by === 'model';
+  const blamed = blamesRepairedChange(knowledge, incident, cause)
+    ? unblamedChangeLines(knowledge, incident, cause, false)
+    : whatChanged(knowledge, incident, cause);
+  const changed = [...blamed, ...recentStops(scope, incident, cause, applications)];
+  const noChange = templated(phrase('no change was seen near it'));
+  const lines: Record<BriefingQuestion, readonly Statement[]> = {
     impact: or(
       [...impacts, ...hurt.map((signal) => signalText(scope, signal))],
       incident.pendingRecovery ??
         describeUnharmedWork(given.applications, workloadsOfIncident(scope.inventory, incident)),
     ),
-    where: whereLines(scope, incident, cause),
-    changed: or(
-      [...whatChanged(knowledge, incident, cause), ...recentStops(scope, incident, cause, given.applications)],
-      templated(phrase('no change was seen near it')),
-    ),
-    evidence: or(evidenceOf(scope, incident, given, signals).slice(0, given.evidenceMax), templated(noSymptomLeft)),
+    where: stated.lines,
+    changed: isByModel ? [] : changed.length > 0 ? distinctLines(changed, stated.lines) : or([], noChange),
+    evidence: isByModel
+      ? citedLines(scope, incident).slice(0, given.evidenceMax)
+      : or(evidenceOf(scope, incident, given, signals).slice(0, given.evidenceMax), templated(noSymptomLeft)),
     next: [
-      ...manualRollbackLines(knowledge, incident),
+      ...rollbackAdviceOf(knowledge, incident),
       ...(repair ? [templated(phrase('Already done: {0}'), repair.text)] : []),
       ...earlierFaultLines(knowledge, incident),
       ...given.next,
@@ -125,44 +132,24 @@ function worstSymptoms(signals: readonly Signal[]): Signal[] {
   return [...Map.groupBy(symptoms, ({ entity }) => entity.id).values()].flatMap(([worst]) => worst ?? []);
 }
 
-const signalText = ({ nowMs }: Scope, { entity, explanation, atMs }: Signal): Statement =>
+const signalText = ({ nowMs }: SummaryScope, { entity, explanation, atMs }: Signal): Statement =>
   statement('about', { what: entity.id, why: dated(explanation, atMs, nowMs) });
 
-/** @param incident if it only predicts that a disk fills up, its own title is used, since that of a cause is in the past tense */
-export function causeStatement(cause: RankedCause, incident?: Incident): Statement {
-  const { kind, entity, condition } = cause;
-  const isPredicted = incident?.title.code === 'will-run-out' || incident?.title.code === 'will-expire';
-  if (isPredicted && kind === 'disk-fill') return incident.title;
-  if (isBuiltInCause(kind))
-    return statement('diagnosed-title', {
-      template: causeTemplate(kind, cause.evidenceAgainst),
-      entity: entity.id,
-      trust: null,
-    });
-  return condition ? conditionTitle(condition) : statement('known-cause', { cause: kind, of: entity.id });
-}
+/** The facts that the model cited for its cause, for a reader who may see them. */
+export const citedLines = ({ modelWordsOf }: SummaryScope, { id }: Incident): Statement[] =>
+  (modelWordsOf?.(id)?.evidence ?? []).map((fact) =>
+    verbatimStatement(fact.length > citedCharsMax ? `${fact.slice(0, citedCharsMax)}…` : fact),
+  );
 
-function whereLines({ knowledge }: Scope, incident: Incident, cause: RankedCause | undefined): Statement[] {
-  const headline = causeHeadline(knowledge, incident);
-  if (isRequestIncident(incident)) return [headline];
-  if (cause === undefined) {
-    const { suspects = [], abstained } = knowledge.diagnoses.get(incident.id) ?? {};
-    return [
-      templated(phrase('{0}; the cause is not known'), headline),
-      ...(abstained?.code === 'cause-denied' ? [abstained] : []),
-      ...suspects.slice(0, 2).map((suspect) => templated(phrase('suspected: {0}'), causeStatement(suspect))),
-    ];
-  }
-  const title = causeStatement(cause, incident);
-  const field = cause.condition?.field;
-  return [
-    cause.suspected ? templated(phrase('suspected: {0}'), title) : title,
-    ...(field ? [statement('condition-field', field)] : []),
-  ];
-}
+const citedCharsMax = 160;
 
 /** The best first. A count of log lines says less than any other finding. */
-function evidenceOf(scope: Scope, { id }: Incident, { cause, currentFigures }: Given, signals: readonly Signal[]) {
+function evidenceOf(
+  scope: SummaryScope,
+  { id }: Incident,
+  { cause, currentFigures }: Given,
+  signals: readonly Signal[],
+) {
   const diagnosis = scope.knowledge.diagnoses.get(id);
   const { condition, evidenceFor = [], kind } = cause ?? diagnosis?.suspects?.[0] ?? {};
   // The reader must know what rests on log text alone. A profile's summary says so itself.

@@ -1,16 +1,13 @@
-import { settingsOf } from '../../../model/actions.ts';
-import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
-import { causeTraits, type Incident, type RankedCause } from '../../../model/incident.ts';
+import type { RankedCause } from '../../../model/incident.ts';
 import { parseRequestLine } from '../../../model/logs/access-line.ts';
 import { errorSignatureOf } from '../../../model/logs/error-signatures.ts';
-import { phrase } from '../../../model/messages/language.ts';
-import type { Plan } from '../../../model/plan.ts';
-import { hasTemplate, isStatement, type Statement, statement, templated } from '../../../model/statement.ts';
+import { hasTemplate, isStatement, type Statement } from '../../../model/statement.ts';
 import { isRequestIncident } from '../incident-queries.ts';
 import { incidentStartMs } from '../incident-start.ts';
 import { likelyChangesOf } from '../undo-queries.ts';
-import { briefIncident, causeStatement, impactsMax, noSymptomLeft } from './briefing.ts';
-import { blamedChangeLines, headingOf, recentStops, unblamedChangeLines } from './changes.ts';
+import { namesOnlySymptom } from '../unproven-causes.ts';
+import { briefIncident, citedLines, impactsMax, noSymptomLeft } from './briefing.ts';
+import { type FaultCause, faultCauseOf, undoneChangesOf } from './cause.ts';
 import { coreOf, distinctLines } from './plain-words.ts';
 import type { QuotedLine, SummaryScope, SummarySubject } from './summary-subject.ts';
 import { describeBadWork, workImpacts, workloadsBehind } from './work-impacts.ts';
@@ -22,6 +19,7 @@ export interface FaultExplanation {
   readonly isHarmKnown: boolean;
   readonly sinceMs: number | null;
   readonly cause: readonly Statement[];
+  readonly causeBy: FaultCause['by'];
   /** The change that the repair undoes; or else a suspected one, with its diff. */
   readonly changed: readonly Statement[];
   readonly evidence: readonly Statement[];
@@ -35,23 +33,12 @@ const unexplained: FaultExplanation = {
   isHarmKnown: false,
   sinceMs: null,
   cause: [],
+  causeBy: null,
   changed: [],
   evidence: [],
   moreEvidence: [],
   logLine: null,
 };
-
-/** These causes say where a fault shows, and not what it is. */
-const symptomCauses: readonly string[] = [
-  'failing-service',
-  'slow-service',
-  'traffic-lost',
-  'slow-sink',
-  'errors-logged',
-];
-
-export const namesOnlySymptom = (cause: RankedCause | undefined): boolean =>
-  cause === undefined || symptomCauses.includes(cause.kind) || causeTraits[cause.kind]?.generic === true;
 
 const [evidenceMax, moreEvidenceMax] = [2, 6];
 
@@ -67,16 +54,27 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
     next: [],
     evidenceMax: Number.POSITIVE_INFINITY,
     cause,
+    decision,
   });
   const answerTo = (question: string) => answers.find(({ key }) => key === question)?.lines ?? [];
   const impact = measured.length > 0 ? measured : answerTo('impact').slice(0, impactsMax - 1);
+  const { by, lines: causeLines, changed } = faultCauseOf(scope, { ...subject, incident });
+  const stated = {
+    impact,
+    isHarmKnown: measured.length > 0 || impact[0]?.code === 'about',
+    sinceMs: impact.length === 0 ? null : incidentStartMs(scope.knowledge, incident),
+    cause: causeLines,
+    causeBy: by,
+    changed,
+  };
+  // The evidence of the rules argues for their own guess.
+  if (by === 'model') return { ...unexplained, ...stated, evidence: citedLines(scope, incident).slice(0, evidenceMax) };
   const undone = undoneChangesOf(scope, decision?.plan);
-  const { cause: causeLines, changed } = describeCause(scope, { ...subject, incident }, undone);
   const isSaid = (line: Statement) => JSON.stringify(impact).includes(JSON.stringify(coreOf(line)));
   const showsChange = undone.length + changed.length + likelyChangesOf(scope.knowledge, incident.id).length > 0;
   const evidence = distinctLines(answerTo('evidence'), [...impact, ...causeLines])
     .filter((line) => !isSaid(line) && isTelling(line, showsChange))
-    .map((line) => withoutSubject(namesOnlySymptom(cause) ? withoutSuspicion(line) : line, cause));
+    .map((line) => (namesOnlySymptom(cause) ? withoutSuspicion(line) : withoutSubject(line, cause)));
   const signals = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
   // After its summary, a condition lists what its object consists of. Only an error among that belongs at the top.
   const leading = evidence
@@ -88,93 +86,11 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
   const isQuoteMissing = logLine === null && !cause?.condition && isDoubtful(subject);
   const shown = [...leading, ...(isQuoteMissing ? reported.slice(0, 1) : [])];
   return {
-    impact,
-    isHarmKnown: measured.length > 0 || impact[0]?.code === 'about',
-    sinceMs: impact.length === 0 ? null : incidentStartMs(scope.knowledge, incident),
-    cause: causeLines,
-    changed,
+    ...stated,
     evidence: shown,
     moreEvidence: evidence.filter((line) => !leading.includes(line)).slice(0, moreEvidenceMax),
     logLine,
   };
-}
-
-/** The recorded changes that a plan takes back, whether by an undo or by a rollback. */
-function undoneChangesOf({ inventory }: SummaryScope, plan: Plan | undefined): readonly DescribedChange[] {
-  if (plan === undefined) return [];
-  return (
-    plan.undoes ??
-    plan.steps.flatMap(({ action }) => {
-      if (settingsOf(action).version === undefined) return [];
-      const deploys = inventory?.recordedChanges?.filter(
-        ({ entity, ended, isOwn, traits, atMs }) =>
-          entity.id === action.target.id && atMs <= plan.atMs && !ended && !isOwn && !traits.includes('replicas'),
-      );
-      return deploys?.toSorted((a, b) => b.atMs - a.atMs).slice(0, 1) ?? [];
-    })
-  );
-}
-
-type Subject = SummarySubject & { readonly incident: Incident };
-
-function describeCause(
-  scope: SummaryScope,
-  subject: Subject,
-  undone: readonly DescribedChange[],
-): Pick<FaultExplanation, 'cause' | 'changed'> {
-  const { knowledge } = scope;
-  const { incident, cause, decision, applications = [] } = subject;
-  // The repair shows the diff of what it undoes.
-  const blamed =
-    undone.length > 0
-      ? undone.slice(0, impactsMax).map((change) => headingOf(change, incident))
-      : blamedChangeLines(knowledge, incident, cause);
-  const [heading, ...rest] = blamed;
-  if (heading && (cause?.kind === 'bad-deploy' || cause?.kind === 'config-error'))
-    return { cause: blamed, changed: [] };
-  if (heading && (namesOnlySymptom(cause) || (undone.length > 0 && isDoubtful(subject))))
-    return { cause: [templated(phrase('probably this change: {0}'), heading), ...rest], changed: [] };
-  const deeper = deeperCauseOf(scope, subject);
-  if (deeper && cause)
-    return {
-      cause: [deeper, templated(phrase('it shows as: {0}'), causeStatement(cause, incident))],
-      changed: heading ? [templated(phrase('{0}; this may be unrelated'), heading)] : [],
-    };
-  const diagnosed = diagnosedLines(scope, subject);
-  if (heading) return { cause: diagnosed, changed: blamed };
-  const hasRemedy = decision !== null || (cause?.condition?.program !== undefined && cause.condition.fix !== undefined);
-  // Where the fault is understood and has its remedy, a change of another service would only distract.
-  const near = unblamedChangeLines(knowledge, incident, cause, hasRemedy && !namesOnlySymptom(cause));
-  return { cause: diagnosed, changed: [...near, ...recentStops(scope, incident, cause, applications)] };
-}
-
-/** What the planner has measured of another workload than the diagnosis names, such as a dependency that hangs. */
-function deeperCauseOf({ inventory }: SummaryScope, { cause, decision }: Subject): Statement | undefined {
-  const { move, blastRadius } = decision?.plan ?? {};
-  const culprits = cause ? workloadsBehind(inventory, cause.entity) : [];
-  const isElsewhere = culprits.length > 0 && !blastRadius?.workloads.some((id) => culprits.includes(id));
-  return move?.source === 'fact' && isElsewhere && blastRadius?.workloads.length ? move.why : undefined;
-}
-
-function diagnosedLines({ knowledge }: SummaryScope, { incident, cause, decision }: Subject): Statement[] {
-  if (cause === undefined) {
-    const { suspects = [], abstained } = knowledge.diagnoses.get(incident.id) ?? {};
-    const suspect = suspects.find((one) => !namesOnlySymptom(one));
-    return [
-      suspect
-        ? templated(phrase('not known yet; suspected: {0}'), causeStatement(suspect))
-        : templated(phrase('not known yet')),
-      ...(abstained?.code === 'cause-denied' ? [abstained] : []),
-    ];
-  }
-  const title = causeStatement(cause, incident);
-  if (namesOnlySymptom(cause)) return [templated(phrase('not known yet; the clearest symptom: {0}'), title)];
-  // A repair shows the fields that it writes.
-  const field = decision === null && cause.condition?.field;
-  return [
-    cause.suspected ? templated(phrase('suspected: {0}'), title) : title,
-    ...(field ? [statement('condition-field', field)] : []),
-  ];
 }
 
 /** The row of the cause has said already that the cause is not known. */

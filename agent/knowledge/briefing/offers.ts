@@ -9,6 +9,7 @@ import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { lastDecision } from '../blocks.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
+import { isRuledOutByModel } from '../model-answer.ts';
 import { writtenLinesOf } from './written-lines.ts';
 import { isWholeOnPage } from './written-page.ts';
 
@@ -18,13 +19,21 @@ const requestsOf = ({ decisions }: Knowledge, incidentId: string): Decision[] =>
     .filter(({ plan, approval }) => plan.incidentId === incidentId && approval?.state === 'requested'),
 ];
 
-/** The repair that an incident's summary describes: the one that runs or asks, or else the latest that may still start. */
+/**
+ * The repair that an incident's summary describes: the one that runs or asks, or else the latest that may still start.
+ * One that the model has ruled out is not advised.
+ */
 export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decision | null {
   const last = lastDecision(knowledge, incident);
   const isDropped = last?.approval?.state === 'superseded' || last?.approval?.state === 'withdrawn';
   const open = last !== null && last.outcome === null && !isDropped && !isPageOnlyPlan(last.plan) ? last : null;
-  if (open && (open.actions.size > 0 || open.approval?.state === 'requested')) return open;
-  return requestsOf(knowledge, incident.id)[0] ?? (incident.pendingRecovery === undefined ? open : null);
+  if (open && open.actions.size > 0) return open;
+  const offers = [
+    ...(open?.approval?.state === 'requested' ? [open] : []),
+    ...requestsOf(knowledge, incident.id),
+    ...(open && incident.pendingRecovery === undefined ? [open] : []),
+  ];
+  return offers.find(({ plan }) => !isRuledOutByModel(knowledge, plan)) ?? null;
 }
 
 const othersMax = 2;
@@ -34,6 +43,7 @@ export function approvalLines(knowledge: Knowledge, decision: Decision): Stateme
   const { id, plan } = decision;
   const others = requestsOf(knowledge, plan.incidentId).filter((other) => other.id !== id);
   const alsoWaiting = others
+    .filter((other) => !isRuledOutByModel(knowledge, other.plan))
     .slice(0, othersMax)
     .map((other) => templated(phrase('Also waiting: {0} ({1})'), planTitleOf(other.plan), `homeostat why ${other.id}`));
   if (isWrittenPlan(plan)) {

@@ -40,11 +40,13 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
       ? what
       : statement('since', { what, sinceMs, forMs: nowMs === undefined ? null : nowMs - sinceMs });
   const dated = (row: readonly Statement[]) => row.map((line, index) => (index === 0 ? since(line) : line));
-  const basis = repair?.basis && !summary.cause.includes(repair.basis) ? repair.basis : null;
+  const basis =
+    repair?.basis && summary.causeBy !== 'model' && !summary.cause.includes(repair.basis) ? repair.basis : null;
   const lines: Record<SummaryKey, readonly Statement[]> = {
     danger: summary.dangers,
     impact: summary.isHarmKnown ? dated(summary.impact) : summary.impact,
-    cause: summary.isHarmKnown ? summary.cause : dated(summary.cause),
+    // The model's words later replace the whole of its line.
+    cause: summary.isHarmKnown || summary.causeBy === 'model' ? summary.cause : dated(summary.cause),
     changed: summary.changed,
     evidence: summary.evidence,
     log: logLine ? [templated('{0} > {1}', logLine.source, logLine.text)] : [],
@@ -53,7 +55,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
     written: repair?.written ?? [],
     downtime: repair?.downtime ?? [],
     asks: repair?.reason ? [repair.reason] : [],
-    next: [...summary.firstLook, ...next],
+    next: [...summary.nextStep, ...next],
   };
   return (Object.keys(labels) as SummaryKey[])
     .filter((key) => lines[key].length > 0)

@@ -3,6 +3,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import type { Statement } from '../../../model/statement.ts';
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
+import type { ModelWordsLookup } from '../model-answer.ts';
 
 /** A line of a program's log. It is redacted, and hostile. */
 export interface QuotedLine {
@@ -16,6 +17,8 @@ export interface SummaryScope {
   readonly knowledge: Knowledge;
   readonly nowMs: number;
   readonly inventory?: Inventory | null;
+  /** Absent if the text is journalled, or has readers who may not see the logs. */
+  readonly modelWordsOf?: ModelWordsLookup | undefined;
 }
 
 /** What the journal does not hold, and what differs from reader to reader. */

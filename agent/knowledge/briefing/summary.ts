@@ -1,10 +1,13 @@
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
-import type { Statement } from '../../../model/statement.ts';
+import { hasTemplate, type Statement } from '../../../model/statement.ts';
 import { titleCauseOf } from '../incident-title.ts';
+import { riskNotes } from '../model-advice.ts';
+import { modelAnswerOf } from '../model-answer.ts';
 import { dangersOf } from './dangers.ts';
 import { earlierFaultLines } from './earlier-fault.ts';
 import { explainFault, type FaultExplanation } from './explanation.ts';
-import { firstLookOf } from './first-look.ts';
+import { modelRiskLines } from './model-lines.ts';
+import { nextStepOf } from './next-step.ts';
 import { type RepairSummary, summarizeRepair } from './repair.ts';
 import type { SummaryScope, SummarySubject } from './summary-subject.ts';
 
@@ -16,7 +19,7 @@ export interface FaultSummary extends FaultExplanation {
   readonly earlier: readonly Statement[];
   readonly repair: RepairSummary | null;
   /** Where a person should begin. Empty if there is a repair that is more than a guess. */
-  readonly firstLook: readonly Statement[];
+  readonly nextStep: readonly Statement[];
   /** What the engine puts before the owner's names, such as a Compose project. */
   readonly namePrefix: string | undefined;
 }
@@ -26,7 +29,7 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
   const { incident, decision } = subject;
   const cause = subject.cause ?? (incident && titleCauseOf(scope.knowledge, incident));
   const explanation = explainFault(scope, { ...subject, cause });
-  const dangers = decision ? dangersOf(scope, decision) : [];
+  const dangers = withModelsRisk(scope, subject, decision ? dangersOf(scope, decision) : []);
   return {
     ...explanation,
     dangers,
@@ -35,9 +38,17 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
       incident ?? (decision ? scope.knowledge.incidents.get(decision.plan.incidentId) : undefined),
     ),
     repair: decision && summarizeRepair(scope, decision, dangers),
-    firstLook: firstLookOf(scope, { ...subject, cause }),
+    nextStep: nextStepOf(scope, { ...subject, cause }),
     namePrefix: prefixOf(scope, subject),
   };
+}
+
+/** The guard only knows that the model has named a risk. A person who repairs by hand must read it too. */
+function withModelsRisk(scope: SummaryScope, { incident }: SummarySubject, dangers: readonly Statement[]): Statement[] {
+  const answer = incident?.resolvedAtMs === null ? modelAnswerOf(scope.knowledge, incident.id) : null;
+  const risk = answer ? modelRiskLines(answer, scope.modelWordsOf?.(incident!.id) ?? null) : [];
+  const isRepeated = (line: Statement) => Object.values(riskNotes).some((template) => hasTemplate(line, template));
+  return [...dangers.filter((line) => risk.length === 0 || !isRepeated(line)), ...risk];
 }
 
 function prefixOf(

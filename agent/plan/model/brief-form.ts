@@ -1,5 +1,6 @@
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
+import { findsNothingToDo } from '../../../model/plans/brief.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import type { LanguageModelRequest } from '../../ports.ts';
@@ -56,9 +57,10 @@ export function briefForm(
       const { advice, blame, fallback, steps } = reply;
       const written =
         steps.length === 0 ? null : resolveSteps({ reply, question, subjects, offered, context: present, menuStepOf });
-      if (isFollowed) return { advice, blame, fallback, repair: written };
+      const finding = findsNothingToDo(advice) ? 'calm' : 'fault';
+      if (isFollowed) return { advice, blame, finding, fallback, repair: written };
       const [first] = actionsChosenIn(advice);
-      return { advice: null, blame, fallback: [], repair: first ? repairOfEntry(menuStepOf(first)) : written };
+      return { advice: null, blame, finding, fallback: [], repair: first ? repairOfEntry(menuStepOf(first)) : written };
     },
     corrected: (refusal, reply) => ({
       ...form,

@@ -11,6 +11,7 @@ export interface AdviceReading {
   /** Null if the planner does not follow the model, or there is no menu. */
   readonly advice: ModelAdvice | null;
   readonly blame: DraftBlame;
+  readonly finding: 'fault' | 'calm';
   readonly fallback: readonly MenuChoice[];
   /** Null if it has no steps. */
   readonly repair: ModelRepair | Proposal | DraftRefusal | null;

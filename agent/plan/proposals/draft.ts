@@ -364,7 +364,7 @@ function note(
       investigation: answer.transcriptId ?? null,
       isBrief: true,
       ...(reading?.advice && { advice: reading.advice }),
-      ...reading?.blame,
+      ...(reading && { finding: reading.finding, ...reading.blame }),
       ...details,
     },
   });

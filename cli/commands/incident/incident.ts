@@ -20,12 +20,7 @@ import {
   relatedAlertText,
 } from '../../../views/incident-background.ts';
 import { type IncidentPage, incidentPage, incidentPageSize } from '../../../views/incident-page.ts';
-import {
-  investigationCauseLines,
-  investigationLines,
-  ownerReadAccess,
-  withInvestigation,
-} from '../../../views/investigation.ts';
+import { investigationLines, modelWordsIn, ownerReadAccess, withInvestigation } from '../../../views/investigation.ts';
 import { newLogLineText } from '../../../views/new-log-lines.ts';
 import { pagingWarnings } from '../../../views/notifications.ts';
 import { optionText } from '../../../views/options.ts';
@@ -104,16 +99,19 @@ export async function showIncident(io: CliIo, args: readonly string[], options: 
   const id = parseIncidentIdArgument(args[0]!);
   const config = loadConfig(io);
   let isStored = false;
+  let withWords: ((words: ReturnType<typeof modelWordsIn>) => IncidentView) | undefined;
   let view = await readViewFromDaemonOrJournal(io, config, `/v1/incidents/${id}`, (knowledge) => {
     isStored = knowledge.drafts.size > 0 || !knowledge.incidents.has(id);
     const stored = incidentView(knowledge, id, io.nowMs());
     // Without a running agent, no command would work.
-    return stored && withSituation({ knowledge, nowMs: io.nowMs(), mayUse: () => false }, stored);
+    const sources = { knowledge, nowMs: io.nowMs(), mayUse: () => false };
+    if (stored) withWords = (words) => withSituation({ ...sources, modelWordsOf: () => words }, stored);
+    return stored && withSituation(sources, stored);
   });
   if (isStored) {
     const { withLocalInvestigator } = await import('../../investigations.ts');
     const found = await withLocalInvestigator(io, config, (local) => local.investigationOf(id, ownerReadAccess));
-    view = withInvestigation(view, () => found);
+    view = withInvestigation(withWords?.(modelWordsIn(found)) ?? view, () => found);
   }
   printResult(io, view, () =>
     incidentText(view, textLayoutOf(io).width, { showsAll: options.all === true, pageUrl: config.chatPageUrl }),
@@ -126,7 +124,12 @@ function summaryLines({ briefing, faultSummary, decisions }: IncidentView, width
   if (briefing === undefined || faultSummary === undefined) return [];
   const notesOf = (step: NextStep) => proposalLines(decisions.find(({ id }) => id === step.id)?.proposal);
   const layout = { width, blocksMax: 1, notesOf };
-  const { steps, chart } = briefing;
+  const { chart } = briefing;
+  // The reader has just run the command that shows the incident.
+  const steps = briefing.steps.map((step) => ({
+    ...step,
+    commands: step.commands.filter(({ kind }) => kind !== 'show' || step.decisionId !== null),
+  }));
   const stepCommands = steps.flatMap(({ commands }) => commands.map(({ cli }) => cli));
   const explained = faultSummary.rows.flatMap(({ key, label, lines }) => {
     const margin = (index: number) => padToWidth(`${index === 0 ? label : ''} `, idCells);
@@ -145,7 +148,7 @@ function summaryLines({ briefing, faultSummary, decisions }: IncidentView, width
   return [...explained, ...briefingLines({ ...briefing, rows, chart: null }, layout)];
 }
 
-/** While a repair waits for approval, the summary is all that the reader needs, and the rest takes `showsAll`. */
+/** While a repair waits for approval, or the model has explained an open incident, the summary is all that the reader needs, and the rest takes `showsAll`. */
 export function incidentText(
   view: IncidentView,
   width = Number.POSITIVE_INFINITY,
@@ -161,15 +164,18 @@ export function incidentText(
     });
   const head = [
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
-    ...wrap([view.headline ?? incident.title, ...investigationCauseLines(view.investigation)]),
+    ...wrap([view.headline ?? incident.title]),
     '',
     ...summaryLines(view, width),
     ...incidentLinkLines(pageUrl, incident.id),
   ];
   const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];
-  if (!showsAll && briefing?.steps.some(({ id, state }) => state === 'approval' && id === faultSummary?.decisionId)) {
+  const isWaiting = briefing?.steps.some(({ id, state }) => state === 'approval' && id === faultSummary?.decisionId);
+  const isExplained = briefing !== undefined && Boolean(view.investigation?.cause);
+  if (!showsAll && (isWaiting || isExplained)) {
     const more = t`The diagnosis and the timeline: ${`homeostat incident show ${incident.id} --all`}`;
-    return [...head, ...wrap(pagingWarnings(view)), ...investigation, ...wrap(attemptLines(view)), '', more].join('\n');
+    const unfinished = isExplained && view.investigation?.refused === null ? [] : investigation;
+    return [...head, ...wrap(pagingWarnings(view)), ...unfinished, ...wrap(attemptLines(view)), '', more].join('\n');
   }
   return [
     ...head,

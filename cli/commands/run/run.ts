@@ -4,10 +4,10 @@ import type { Config } from '../../../config/config.ts';
 import type { ConfigOverride } from '../../../config/overrides.ts';
 import { shadowConfigOf } from '../../../config/shadow.ts';
 import { loadAgentFiles } from '../../../daemon/agent-files.ts';
+import type { Announcement } from '../../../daemon/daemon-options.ts';
 import type { Daemon, DaemonOptions } from '../../../daemon/main.ts';
 import { NoIntegrationsError } from '../../../daemon/open-integrations.ts';
 import type { RereadConfig } from '../../../daemon/reviewed/reviewed-files.ts';
-import type { Notification } from '../../../model/alerts/paging.ts';
 import { currentDisplayLanguage, setLanguage, t, translated } from '../../../model/messages/language.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { toStateDirDiskError } from '../../../stores/journal-error.ts';
@@ -36,7 +36,7 @@ export async function runDaemonCommand(io: CliIo, _args: readonly string[], opti
   const userLanguage = currentDisplayLanguage();
   // Where the output is collected, it stays one JSON log.
   const isOnTerminal = standalone === null && !shadows && !io.json && io.width !== undefined;
-  const print = (notification: Notification) => io.out(notificationText(notification, userLanguage));
+  const print = (announcement: Announcement) => io.out(notificationText(announcement, userLanguage));
   const onNotification = isOnTerminal ? print : undefined;
   const reread = () => rereadConfig({ ...io, configFile }, options);
   const starting = start(

@@ -1,5 +1,6 @@
 import { isPlainMap } from '../../../model/collections/plain-map.ts';
-import { t } from '../../../model/messages/language.ts';
+import { draftedFaultHint } from '../../../model/logs/error-signatures.ts';
+import { translated } from '../../../model/messages/language.ts';
 import {
   type ClaimOf,
   literalPattern,
@@ -115,7 +116,7 @@ function keysOf(claim: ProfileClaim, program: SampledProgram): Keys {
 
 /** The advice is fixed, since an operator might follow a model's. */
 function faultOf({ name, title, role, heldByClients }: ClaimOf<'log' | 'above'>, program: SampledProgram, sign: Keys) {
-  const next = t`A drafted profile names this fault. Check the evidence against the program's manual.`;
+  const next = translated(draftedFaultHint);
   const traits = { role, ...(heldByClients && { heldByClients }) };
   return { conditions: [{ id: `${program.name}-${name}`, title: `* ${title}`, next, ...traits, ...sign }] };
 }

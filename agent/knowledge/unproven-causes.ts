@@ -1,0 +1,67 @@
+import { settingsOf } from '../../model/actions.ts';
+import { isSameEntity } from '../../model/entity.ts';
+import { causeTraits, type Incident, type RankedCause } from '../../model/incident.ts';
+import type { Knowledge } from './knowledge-types.ts';
+
+/* The planner may act on any diagnosis. These say when people must not be told that it is the cause. */
+
+/** These causes say where a fault shows, and not what it is. */
+const symptomCauses: readonly string[] = [
+  'failing-service',
+  'slow-service',
+  'traffic-lost',
+  'slow-sink',
+  'errors-logged',
+];
+
+/** A service whose log has gone quiet may only be idle, because the fault is ahead of it. */
+export const isOnlyQuiet = (cause: RankedCause | undefined): boolean =>
+  cause?.kind === 'unresponsive-service' && cause.suspected === true;
+
+export const namesOnlySymptom = (cause: RankedCause | undefined): boolean =>
+  cause === undefined ||
+  symptomCauses.includes(cause.kind) ||
+  causeTraits[cause.kind]?.generic === true ||
+  isOnlyQuiet(cause);
+
+export const blamesChange = (cause: RankedCause | undefined): boolean =>
+  cause?.kind === 'bad-deploy' || cause?.kind === 'config-error';
+
+type Repairs = Partial<Pick<Knowledge, 'decisions' | 'changesMade' | 'contexts'>>;
+
+/** An event or the history dates the agent's own change this long after its outcome at most. */
+const reportedWithinMs = 5_000;
+
+/**
+ * Whether a cause blames a change of a workload although the last one was the agent's own undo or rollback, after which
+ * counted work was good.
+ */
+export function blamesRepairedChange(knowledge: Repairs, incident: Incident, cause: RankedCause | undefined): boolean {
+  if (cause === undefined || !blamesChange(cause)) return false;
+  const repair = [...(knowledge.decisions?.values() ?? [])].findLast(
+    ({ plan, outcome }) =>
+      plan.atMs < incident.openedAtMs &&
+      outcome?.result === 'succeeded' &&
+      outcome.verifiedBy === 'work' &&
+      plan.steps.some(({ action }) => {
+        const { version, revert } = settingsOf(action);
+        return (version ?? revert) !== undefined && isSameEntity(action.target, cause.entity);
+      }),
+  );
+  if (!repair?.outcome) return false;
+  const sinceMs = repair.outcome.atMs + reportedWithinMs;
+  const suspects = knowledge.contexts?.get(incident.id)?.suspects ?? [];
+  const made = [...(knowledge.changesMade?.values() ?? [])].filter(({ entity }) => isSameEntity(entity, cause.entity));
+  return ![...suspects, ...made].some(({ atMs }) => atMs > sinceMs);
+}
+
+/** Whether the latest repair treats what the planner has measured of another workload than the blamed deploy. */
+export function isRepairedElsewhere(
+  { decisions }: Repairs,
+  incident: Incident,
+  cause: RankedCause | undefined,
+): boolean {
+  const { move, blastRadius } = decisions?.get(incident.decisionIds.at(-1) ?? 'D-0')?.plan ?? {};
+  const workloads = move?.source === 'fact' ? (blastRadius?.workloads ?? []) : [];
+  return blamesChange(cause) && workloads.length > 0 && !workloads.includes(cause!.entity.id);
+}

@@ -1,0 +1,21 @@
+/** The one cause, next step and title of an incident. */
+export const oneVoiceTexts = {
+  'the model says (unverified): {0}': '모델의 판단(검증되지 않음): {0}',
+  'the model suggests (unverified): {0}': '모델의 권고(검증되지 않음): {0}',
+  'the model warns (unverified): {0}': '모델의 경고(검증되지 않음): {0}',
+  'the change {0} is at fault': '변경 {0}이(가) 원인입니다',
+  '{0} is at fault': '{0}이(가) 원인입니다',
+  'no work is harmed': '피해를 입은 작업이 없습니다',
+  'no watched service is at fault': '감시 중인 서비스에는 원인이 없습니다',
+  'wait, and change nothing yet': '아직 아무것도 바꾸지 말고 기다리세요',
+  'look first at {0}': '{0}부터 확인하세요',
+  'a person should take over {0}': '{0}은(는) 사람이 맡아야 합니다',
+  'a repair of this fault has a risk': '이 장애의 복구에는 위험이 있습니다',
+  'the model blames {0}': '모델이 지목한 원인: {0}',
+  'the model blames a change of {0}': '모델이 지목한 원인: {0}의 변경',
+  'The model has explained {0}': '모델이 {0}의 원인을 설명했습니다',
+  'Risk: {0}': '위험: {0}',
+  '{0}; suspected: {1}': '{0}; 의심: {1}',
+  '* ran out of memory': '* 메모리 부족',
+  '{0}; it stops nothing that is healthy': '{0}; 정상 인스턴스는 중지하지 않음',
+};
