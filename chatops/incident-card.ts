@@ -86,7 +86,7 @@ export function incidentCard(
     facts: [
       ...(summary ? summaryFacts(summary, explainingKeys) : briefingFacts(briefing)),
       ...(step?.decisionId === null ? stepFact(t`To do`, step) : []),
-      ...(summary && decision === null && step === undefined ? summaryFacts(summary, ['next']) : []),
+      ...(summary && decision === null && step?.state !== 'manual' ? summaryFacts(summary, ['next']) : []),
       ...(decision === null ? [] : decisionFacts(sources, decision, others.length > 0, options.clusterId, summary)),
       ...peopleFacts(knowledge, incident),
       ...silenceFacts(sources, incident),

@@ -1,3 +1,4 @@
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -171,6 +172,12 @@ function expiryNews(knowledge: Knowledge, { id }: Incident): News | null {
   };
 }
 
+function isRepairing(decision: Decision | null | undefined): boolean {
+  if (!decision || isPageOnlyPlan(decision.plan)) return false;
+  const { actions, approval, outcome } = decision;
+  return outcome ? outcome.result === 'succeeded' : actions.size > 0 || approval?.state === 'approved';
+}
+
 const blameOf = (answer: ModelAnswer | null): string =>
   JSON.stringify(answer && [answer.culprit?.id, answer.changeId, answer.advice?.isHarmed]);
 
@@ -181,8 +188,7 @@ function causeNews({ knowledge, nowMs }: SummaryScope, incident: Incident): News
   const told = knowledge.notifications.get(id)?.findLast(({ note }) => !isBlindSpotNotice(note));
   if (answer === null || told === undefined || pendingRecovery !== undefined || waitsFor != null) return null;
   if (blameOf(modelAnswerOf(knowledge, id, told.raisedAtMs)) === blameOf(answer)) return null;
-  const { actions, outcome } = lastDecision(knowledge, incident) ?? {};
-  if (actions?.size && (outcome === null || outcome?.result === 'succeeded')) return null;
+  if ([lastDecision(knowledge, incident), lastModelDecision(knowledge, id)].some(isRepairing)) return null;
   if (answer.advice?.choices[0]?.target && Math.abs(nowMs - answer.atMs) < awaitsRepairMs) return null;
   const offered = offeredRepairOf(knowledge, incident);
   const decision = offered?.approval?.state === 'requested' ? offered : null;

@@ -17,7 +17,7 @@ import { hasTemplate, type Statement, statement, templated } from '../../model/s
 import { isSameCause } from './feedback-history.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { modelAnswerOf } from './model-answer.ts';
-import { blamesChange, blamesRepairedChange, isRepairedElsewhere, namesOnlySymptom } from './unproven-causes.ts';
+import { blamesChange, blamesOwnRepair, isRepairedElsewhere, namesOnlySymptom } from './unproven-causes.ts';
 
 type Diagnoses = Pick<Knowledge, 'diagnoses'> &
   Partial<Pick<Knowledge, 'histories' | 'signals' | 'drafts' | 'incidents' | 'decisions' | 'changesMade' | 'contexts'>>;
@@ -80,7 +80,7 @@ export function namedCauseOf(knowledge: Diagnoses, incident: Incident): Statemen
   if (attempt) return attempt.title;
   const isUnproven =
     (cause !== undefined && namesOnlySymptom(cause)) ||
-    blamesRepairedChange(knowledge, incident, cause) ||
+    blamesOwnRepair(knowledge, incident, cause) ||
     isRepairedElsewhere(knowledge, incident, cause);
   return isUnproven ? null : titleByRules(knowledge, incident);
 }

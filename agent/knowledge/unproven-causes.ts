@@ -1,4 +1,4 @@
-import { settingsOf } from '../../model/actions.ts';
+import { hasUndoStep, onlyRestarts } from '../../model/plans/moves.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { causeTraits, type Incident, type RankedCause } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge-types.ts';
@@ -33,26 +33,25 @@ type Repairs = Partial<Pick<Knowledge, 'decisions' | 'changesMade' | 'contexts'>
 const reportedWithinMs = 5_000;
 
 /**
- * Whether a cause blames a change of a workload although the last one was the agent's own undo or rollback, after which
- * counted work was good.
+ * Whether a cause blames a change of a workload although the last one was the agent's own and harmless: an undo or a rollback
+ * after which counted work was good, or a restart, which an engine may report as a deploy.
  */
-export function blamesRepairedChange(knowledge: Repairs, incident: Incident, cause: RankedCause | undefined): boolean {
+export function blamesOwnRepair(knowledge: Repairs, incident: Incident, cause: RankedCause | undefined): boolean {
   if (cause === undefined || !blamesChange(cause)) return false;
-  const repair = [...(knowledge.decisions?.values() ?? [])].findLast(
-    ({ plan, outcome }) =>
-      plan.atMs < incident.openedAtMs &&
-      outcome?.result === 'succeeded' &&
-      outcome.verifiedBy === 'work' &&
-      plan.steps.some(({ action }) => {
-        const { version, revert } = settingsOf(action);
-        return (version ?? revert) !== undefined && isSameEntity(action.target, cause.entity);
-      }),
-  );
-  if (!repair?.outcome) return false;
-  const sinceMs = repair.outcome.atMs + reportedWithinMs;
+  const { plan, outcome } =
+    [...(knowledge.decisions?.values() ?? [])].findLast(
+      (one) =>
+        one.plan.atMs < incident.openedAtMs &&
+        one.actions.values().some(({ ok, spec }) => ok && isSameEntity(spec.target, cause.entity)),
+    ) ?? {};
+  if (!plan || !outcome) return false;
   const suspects = knowledge.contexts?.get(incident.id)?.suspects ?? [];
   const made = [...(knowledge.changesMade?.values() ?? [])].filter(({ entity }) => isSameEntity(entity, cause.entity));
-  return ![...suspects, ...made].some(({ atMs }) => atMs > sinceMs);
+  if ([...suspects, ...made].some(({ atMs }) => atMs > outcome.atMs + reportedWithinMs)) return false;
+  if (hasUndoStep(plan)) return outcome.verifiedBy === 'work';
+  // A restart does not take back what somebody had deployed before it.
+  const isOnlyChange = made.length > 0 && made.every(({ atMs }) => atMs >= plan.atMs);
+  return onlyRestarts(plan) && isOnlyChange && !suspects.some(({ isLikely }) => isLikely);
 }
 
 /** Whether the latest repair treats what the planner has measured of another workload than the blamed deploy. */

@@ -46,7 +46,7 @@ describe('the title of a page does not blame a deploy that its repair leaves alo
     breakApi(night.run(20).watched, restartOf('tax-1'));
     const [page, ...others] = messagesOf(night.run(150));
     expect(page?.text).toContain('Repair: Restart tax-1');
-    expect(page?.title).toBe('INC-0001: Requests fail at api; the model blames tax');
+    expect(page?.title).toBe('INC-0001: Requests fail at nginx; the model blames tax');
     expect(causesIn(page?.text)).toEqual(['Cause: the model says (unverified): tax is at fault']);
     expect(page?.text).not.toMatch(/deploy|not known/);
     expect(others).toEqual([]);
@@ -74,14 +74,14 @@ test('if the model blames an outside service, nothing blames the deploy or advis
   night.stack.deploy('api', 'v2');
   breakApi(night.run(20).watched, never);
   const [page] = sentBy(night.run(150).watched, 'page');
-  expect(page?.title).toBe('INC-0001: Requests fail at api');
+  expect(page?.title).toBe('INC-0001: Requests fail at nginx');
   expect(page?.text).not.toMatch(/deploy|undo|roll ?back|not known/i);
   expect(page?.text).toContain('Danger: the model warns');
 
   const words = { cause: 'The "tax" vendor is down.', fix: 'Call the vendor.', risk: 'Do not go back.' };
   const { status, account } = readWith(night, words);
   expect(account).toEqual({
-    title: 'Requests fail at api',
+    title: 'Requests fail at nginx',
     cause: `the model says (unverified): "The 'tax' vendor is down."`,
     causeBy: 'model',
     next: 'the model suggests (unverified): "Call the vendor."',
@@ -105,9 +105,9 @@ test('a cause that comes after the page is sent once, however often the model re
   breakApi(night.watched, never);
   const [page, notice, ...others] = messagesOf(night.run(1_200));
   expect(night.watched.shell.agent.knowledge.drafts.get('INC-0001')!.length).toBeGreaterThan(1);
-  expect(page?.title).toBe('INC-0001: Requests fail at api');
+  expect(page?.title).toBe('INC-0001: Requests fail at nginx');
   expect(causesIn(page?.text)).toEqual(['Cause: not known yet']);
-  expect(notice?.title).toBe('The model has explained INC-0001; Requests fail at api; the model blames tax');
+  expect(notice?.title).toBe('The model has explained INC-0001; Requests fail at nginx; the model blames tax');
   expect(others).toEqual([]);
 });
 
@@ -119,7 +119,7 @@ test('another culprit, and a repair that needs approval, are news after a page',
   breakApi(night.watched, restartOf('tax-1'));
   const [page, notice, ...others] = messagesOf(night.run(420));
   expect(page?.title).toContain('the model blames db');
-  expect(notice?.title).toBe('A repair for INC-0001 awaits approval; Requests fail at api; the model blames tax');
+  expect(notice?.title).toBe('A repair for INC-0001 awaits approval; Requests fail at nginx; the model blames tax');
   expect(notice?.text).toMatch(/tax is at fault.*homeostat approve INC-0001/s);
   expect(others).toEqual([]);
 });

@@ -94,14 +94,15 @@ async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> 
       .map(renderStatement)
       .join('\n')
       .replace(/\nRule:.*/s, ''),
-    ...web.map((markup) => /<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? ''),
+    ...web.map((markup) => /<dl class="facts"><dt>Cause.*?<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? ''),
   ];
 }
 
 test('every front end gives the five answers, and names no rule', async () => {
   for (const screen of await firstScreens([...deniedRecords, blaming()])) {
     // `status` and the web UI put the action before the explanation.
-    expect(screen).toMatch(/Impact.*(Where|Cause).*worker-3 crashed.*Changed.*ann changed.*8025.*8026.*Evidence/is);
+    expect(screen).toMatch(/Cause.*worker-3 crashed.*Changed.*ann changed.*8025.*8026.*Evidence/is);
+    expect(screen).toMatch(/Impact.*Changed/is);
     expect(screen).toMatch(/(To do|needs you|Repair).*restart worker-3/is);
     // The rule's id is also a word of its reason: "the cooldown is 10 min".
     expect(screen).not.toMatch(/(?<!the )cooldown/);
@@ -137,7 +138,8 @@ const undiagnosed: AgentRecord[] = [
 
 test('without a diagnosis, no front end names a detector or a log template', async () => {
   for (const screen of await firstScreens(undiagnosed)) {
-    expect(screen).toMatch(/error rate 3 a second.*not known.*142/s);
+    expect(screen).toMatch(/Cause.*not known.*142/is);
+    expect(screen).toContain('error rate 3 a second');
     expect(screen).not.toMatch(/level-high|work\.errors|L11/);
   }
 });

@@ -43,10 +43,10 @@ test('all is well only where work is counted', () => {
   expect([true, false].map((countsWork) => headlineOf(countsWork).includes('All is well'))).toEqual([true, false]);
 });
 
-test('all is not well while a workload lacks a replica, even before an incident opens', () => {
+test('all is not well above a workload that is not ready, even before an incident opens', () => {
   const night = new Night({});
   expect(screensOf(night.watched).web.markup).toContain('All is well');
-  night.exit('worker-1');
+  night.stack.set('worker-1', { ready: false });
   const shown = Array.from({ length: 12 }, () => screensOf(night.run(1).watched)).filter(({ overview }) =>
     overview.workloads?.some(({ health }) => health !== 'ok'),
   );

@@ -8,7 +8,7 @@ import { dated, datedEvidence } from '../dated-figures.ts';
 import { isRequestIncident } from '../incident-queries.ts';
 import { causeHeadline } from '../incident-title.ts';
 import type { Decision } from '../knowledge.ts';
-import { blamesRepairedChange } from '../unproven-causes.ts';
+import { blamesOwnRepair } from '../unproven-causes.ts';
 import { faultCauseOf } from './cause.ts';
 import { manualRepairOf, recentStops, unblamedChangeLines, whatChanged } from './changes.ts';
 import { earlierFaultLines } from './earlier-fault.ts';
@@ -80,7 +80,7 @@ export function briefIncident(scope: SummaryScope, incident: Incident, given: Gi
     ? { by: 'rules', lines: [causeHeadline(knowledge, incident)] }
     : faultCauseOf(scope, { incident, cause, decision, applications });
   const isByModel = stated.by === 'model';
-  const blamed = blamesRepairedChange(knowledge, incident, cause)
+  const blamed = blamesOwnRepair(knowledge, incident, cause)
     ? unblamedChangeLines(knowledge, incident, cause, false)
     : whatChanged(knowledge, incident, cause);
   const changed = [...blamed, ...recentStops(scope, incident, cause, applications)];

@@ -8,7 +8,7 @@ import type { Plan } from '../../../model/plan.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Knowledge } from '../knowledge.ts';
 import { modelAnswerOf } from '../model-answer.ts';
-import { blamesChange, blamesRepairedChange, namesOnlySymptom } from '../unproven-causes.ts';
+import { blamesChange, blamesOwnRepair, namesOnlySymptom } from '../unproven-causes.ts';
 import { blamedChangeLines, headingOf, recentStops, unblamedChangeLines } from './changes.ts';
 import { modelCauseLine } from './model-lines.ts';
 import type { SummaryScope, SummarySubject } from './summary-subject.ts';
@@ -44,7 +44,7 @@ export function modelCauseLines(knowledge: Knowledge, { id }: Incident): Stateme
 function causeByRules(scope: SummaryScope, subject: Subject): FaultCause {
   const { knowledge } = scope;
   const { incident, cause, decision, applications = [] } = subject;
-  if (blamesRepairedChange(knowledge, incident, cause)) {
+  if (blamesOwnRepair(knowledge, incident, cause)) {
     const changed = unblamedChangeLines(knowledge, incident, cause, false);
     return { by: null, lines: [templated(phrase('not known yet'))], changed };
   }

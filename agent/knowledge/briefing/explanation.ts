@@ -5,9 +5,9 @@ import { hasTemplate, isStatement, type Statement } from '../../../model/stateme
 import { isRequestIncident } from '../incident-queries.ts';
 import { incidentStartMs } from '../incident-start.ts';
 import { likelyChangesOf } from '../undo-queries.ts';
-import { namesOnlySymptom } from '../unproven-causes.ts';
+import { isOnlyQuiet, namesOnlySymptom } from '../unproven-causes.ts';
 import { briefIncident, citedLines, impactsMax, noSymptomLeft } from './briefing.ts';
-import { type FaultCause, faultCauseOf, undoneChangesOf } from './cause.ts';
+import { causeStatement, type FaultCause, faultCauseOf, undoneChangesOf } from './cause.ts';
 import { coreOf, distinctLines } from './plain-words.ts';
 import type { QuotedLine, SummaryScope, SummarySubject } from './summary-subject.ts';
 import { describeBadWork, workImpacts, workloadsBehind } from './work-impacts.ts';
@@ -85,9 +85,10 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
   const reported = signals.flatMap(({ condition }) => (condition?.type === 'errors-logged' ? condition.summary : []));
   const isQuoteMissing = logLine === null && !cause?.condition && isDoubtful(subject);
   const shown = [...leading, ...(isQuoteMissing ? reported.slice(0, 1) : [])];
+  const isSymptomUnsaid = by === null && cause && namesOnlySymptom(cause) && !isOnlyQuiet(cause) && shown.length === 0;
   return {
     ...stated,
-    evidence: shown,
+    evidence: isSymptomUnsaid ? [causeStatement(cause)] : shown,
     moreEvidence: evidence.filter((line) => !leading.includes(line)).slice(0, moreEvidenceMax),
     logLine,
   };

@@ -11,7 +11,7 @@ import { isRequestIncident } from '../incident-queries.ts';
 import type { Knowledge } from '../knowledge.ts';
 import { modelAnswerOf } from '../model-answer.ts';
 import { likelyChangesOf } from '../undo-queries.ts';
-import { blamesRepairedChange, isOnlyQuiet, namesOnlySymptom } from '../unproven-causes.ts';
+import { blamesOwnRepair, isOnlyQuiet, namesOnlySymptom } from '../unproven-causes.ts';
 import { changedNameOf, manualRepairOf, manualRollbackLines, suspectedChangeOf } from './changes.ts';
 import { modelStepLine } from './model-lines.ts';
 import type { SummaryScope, SummarySubject } from './summary-subject.ts';
@@ -27,7 +27,7 @@ export function nextStepOf(scope: SummaryScope, subject: SummarySubject): Statem
   const { knowledge } = scope;
   const { incident, decision, applications = [] } = subject;
   if (incident?.resolvedAtMs !== null || isRequestIncident(incident)) return [];
-  const cause = blamesRepairedChange(knowledge, incident, subject.cause) ? undefined : subject.cause;
+  const cause = blamesOwnRepair(knowledge, incident, subject.cause) ? undefined : subject.cause;
   const ofModel = modelStepOf(scope, incident);
   if (decision !== null) {
     const isGuess = decision.plan.move?.source === 'guess' && decision.actions.size === 0;

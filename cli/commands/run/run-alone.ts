@@ -6,7 +6,6 @@ import { stringify } from 'yaml';
 import type { Integration } from '../../../agent/integration.ts';
 import type { Config } from '../../../config/config.ts';
 import { conditionLines } from '../../../model/conditions/condition-lines.ts';
-import { causeTitle } from '../../../model/incidents/cause-title.ts';
 import { type DisplayLanguage, inLanguage, t } from '../../../model/messages/language.ts';
 import { escapeForDisplay } from '../../../model/text.ts';
 import type { IncidentSummary, IncidentView } from '../../../views/incident.ts';
@@ -100,9 +99,9 @@ export function printIncidentsLive(io: CliIo, config: Config, userLanguage: Disp
   return () => clearInterval(timer);
 }
 
-function incidentSummaryText({ id, severity, title, diagnosis, signals = [] }: Partial<IncidentView>): string {
+function incidentSummaryText({ id, severity, title, headline, diagnosis, signals = [] }: Partial<IncidentView>): string {
   const [cause] = diagnosis?.causes ?? [];
-  const what = cause === undefined ? title : causeTitle(cause.kind, cause.entity.id, cause.condition);
+  const what = headline ?? title;
   if (cause?.condition)
     return [`${id}  SEV${severity}  ${escapeForDisplay(what!)}`, ...conditionLines(cause.condition)].join('\n  ');
   const why = cause?.evidenceFor.map(({ text }) => text) ?? signals.slice(0, 3).map(({ explanation }) => explanation);

@@ -467,8 +467,8 @@ test('a new leader awaits the pages of an outage before it pages for a SEV1', ()
 });
 
 describe('after a page', () => {
-  const sent = (decisionId: 'D-1' | null): Notification => {
-    const note = { severity: 2, title: '', text: '', incidentId, decisionId, reason } as const;
+  const sent = (decisionId: 'D-1' | null, text = ''): Notification => {
+    const note = { severity: 2, title: '', text, incidentId, decisionId, reason } as const;
     return { type: 'notification', atMs: 1, id: 'N-1', kind: 'page', incidentId, raisedAtMs: 1, note, deliveries: [] };
   };
 
@@ -479,8 +479,10 @@ describe('after a page', () => {
     expect(linesOf(notice)).toContain(`homeostat approve ${incidentId}`);
   });
 
-  test('a repair that it has described is no news', () => {
-    expect(pagingAfter(sent('D-1'), ...planned(), sample.approval).notes(2_000)).toEqual([]);
+  test('a repair that it has described is news only if it did not yet ask for approval', () => {
+    const notesAfter = (text: string) => pagingAfter(sent('D-1', text), ...planned(), sample.approval).notes(2_000);
+    expect(notesAfter(`homeostat approve ${incidentId}`)).toEqual([]);
+    expect(notesAfter('The agent is about to start this repair.')).toHaveLength(1);
   });
 
   function approvedDuringHarm(...more: AgentRecord[]) {
