@@ -2,7 +2,7 @@ import { t, term, translated } from '../model/messages/language.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AgentApi } from '../views/agent-api.ts';
-import { recall } from '../views/agent-api.ts';
+import { modelAnswerOf, recall } from '../views/agent-api.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { whatBreaksNext } from '../views/breaks-next/breaks-next.ts';
 import { changeSetLines, changeSetsView } from '../views/changes.ts';
@@ -119,13 +119,15 @@ function incidentMessage(api: AgentApi, about: string, nowMs: number): ChatMessa
     [...(view.suspectChanges ?? []).slice(0, linesMax).map((line) => commandReplyText(line, 'chat')), ...lines],
   );
   const { briefing } = withSituation(situationSourcesOf(api, nowMs), view);
+  const knowledge = recall(api.knowledge(), view.id);
+  const isExplained = briefing !== undefined && modelAnswerOf(knowledge, view.id) !== null;
   const answers = briefing
     ? [...briefingFacts(briefing), ...briefing.steps.slice(0, 2).flatMap((step) => stepFact(t`To do`, step))]
     : [];
   return {
     ...message,
     ...writtenOfStep(briefing?.steps[0]),
-    facts: [...answers, ...diagnosisFacts(recall(api.knowledge(), view.id), view.id, nowMs)],
+    facts: [...answers, ...(isExplained ? [] : diagnosisFacts(knowledge, view.id, nowMs))],
   };
 }
 

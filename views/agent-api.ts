@@ -38,6 +38,7 @@ export { afterRepairLines, isWorthKeeping } from '../agent/knowledge/briefing/af
 export { continuingIncidentOf, isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
+export { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 export { recall, recallAll, recallSince } from '../agent/knowledge/recall.ts';
 export { parseKnowledge, serializeKnowledge } from '../agent/knowledge/snapshot.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';

@@ -103,7 +103,9 @@ test("an approver reads the model's cause and the risk that it has named", () =>
 test('a cause that comes after the page is sent once, however often the model repeats it', () => {
   const night = withModel([{ choices: ['wait'], culprit: 'tax' }], 150_000);
   breakApi(night.watched, never);
-  const [page, notice, ...others] = messagesOf(night.run(1_200));
+  const [page, ...notices] = messagesOf(night.run(1_200));
+  // While the model is late, the rules offer a repair of their own.
+  const [notice, ...others] = notices.filter(({ title }) => title.includes('the model blames'));
   expect(night.watched.shell.agent.knowledge.drafts.get('INC-0001')!.length).toBeGreaterThan(1);
   expect(page?.title).toBe('INC-0001: Requests fail at nginx');
   expect(causesIn(page?.text)).toEqual(['Cause: not known yet']);

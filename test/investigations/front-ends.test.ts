@@ -93,7 +93,9 @@ test('the findings reach the operator and the pager, and no anonymous reader', a
       headers: { authorization: `Bearer ${tokens[0].secret}` },
     });
     expect((await story.text()).split('</h1>')[1]?.split('</p>')[0]).toContain(cause);
-    expect((await shown('incident show 1')).split('\n\n')[0]).toContain(cause);
+    expect(await shown('incident show 1')).toMatch(new RegExp(`^Cause +the model says .*${cause}`, 'm'));
+    expect(await shown('incident show 1')).not.toContain('crashed');
+    expect(await shown('incident show 1 --all')).toContain('DIAGNOSIS');
     for (const path of ['/', '/v1/incidents/INC-0001', '/v1/status', '/v1/approvals', '/stories/INC-0001']) {
       const response = await fetch(`http://127.0.0.1:${daemon.port}${path}`);
       expect([response.status, (await response.text()).includes(cause)], path).toEqual([200, false]);

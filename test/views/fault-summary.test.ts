@@ -224,7 +224,6 @@ describe('a summary', () => {
   test('without a repair, says where to look first', () => {
     expect(linesOf(summaryOf(unrepaired())).slice(1)).toEqual([
       'Cause: not known yet',
-      'Evidence: web returned errors',
       'To do: Look first at the log of web, and at whether it can reach db.',
     ]);
     const ofDb = {

@@ -85,7 +85,8 @@ export function explainFault(scope: SummaryScope, subject: SummarySubject): Faul
   const reported = signals.flatMap(({ condition }) => (condition?.type === 'errors-logged' ? condition.summary : []));
   const isQuoteMissing = logLine === null && !cause?.condition && isDoubtful(subject);
   const shown = [...leading, ...(isQuoteMissing ? reported.slice(0, 1) : [])];
-  const isSymptomUnsaid = by === null && cause && namesOnlySymptom(cause) && !isOnlyQuiet(cause) && shown.length === 0;
+  const isSymptom = by === null && cause && namesOnlySymptom(cause) && !isOnlyQuiet(cause);
+  const isSymptomUnsaid = isSymptom && shown.length === 0 && !JSON.stringify(impact).includes(cause.entity.id);
   return {
     ...stated,
     evidence: isSymptomUnsaid ? [causeStatement(cause)] : shown,
