@@ -37,8 +37,8 @@ export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/expla
 export { afterRepairLines, isWorthKeeping } from '../agent/knowledge/briefing/after-repair.ts';
 export { continuingIncidentOf, isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
-export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
+export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { recall, recallAll, recallSince } from '../agent/knowledge/recall.ts';
 export { parseKnowledge, serializeKnowledge } from '../agent/knowledge/snapshot.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';

@@ -1,7 +1,7 @@
-import { isPageOnlyPlan } from '../../model/plan.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
+import { isPageOnlyPlan } from '../../model/plan.ts';
 import { shortPlanHash } from '../../model/plans/written-line.ts';
 import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';

@@ -2,9 +2,9 @@ import { fixStatements, objectStatement } from '../../model/conditions/condition
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { type Instance, type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
-import { inLanguage, phrase } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
-import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { isStatement, type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { sum } from '../../model/statistics.ts';
 import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
 import { impactsMax } from '../knowledge/briefing/briefing.ts';
@@ -74,10 +74,16 @@ export function describeIncidentForPage(
 /** A phone shows about 1,000 characters at once. The commands that end a page take the rest. */
 const pageCharsMax = 900;
 
+/** About how long a text is once it is rendered. The sentence of a code is not known here, and counts as a short one. */
+function charsOf(text: unknown): number {
+  if (Array.isArray(text)) return sum(text.map(charsOf));
+  if (!isStatement(text)) return typeof text === 'object' ? 0 : String(text).length;
+  const isLiteral = ['templated', 'quoted', 'about'].includes(text.code);
+  return (isLiteral ? 2 : 20) + charsOf(Object.values(text.values));
+}
+
 /** Leaves out the lesser evidence first, and then the older of the quoted log lines. The summary itself is never cut. */
 function withDetailsThatFit(summary: Statement[], evidence: Statement[], ofCause: Statement[]): Statement[] {
-  const charsOf = (lines: Statement[]) =>
-    inLanguage('en', () => lines.map((line) => renderStatement(line)).join('\n').length);
   const quotes = ofCause.filter(({ code }) => code === 'quoted');
   const expendable = [...evidence.toReversed(), ...quotes.slice(0, -1)];
   let details = [...evidence, ...ofCause];

@@ -1,6 +1,6 @@
-import { hasUndoStep, onlyRestarts } from '../../model/plans/moves.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { causeTraits, type Incident, type RankedCause } from '../../model/incident.ts';
+import { hasUndoStep, onlyRestarts } from '../../model/plans/moves.ts';
 import type { Knowledge } from './knowledge-types.ts';
 
 /* The planner may act on any diagnosis. These say when people must not be told that it is the cause. */

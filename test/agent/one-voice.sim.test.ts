@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { describeIncidentForPage } from '../../agent/execute/page-details.ts';
+import { repliesOf } from '../../agent/knowledge/model-advice.ts';
 import type { ModelWords } from '../../agent/knowledge/model-answer.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
 import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
 import { incidentAccountOf } from '../../views/incident-account.ts';
 import { overviewOf } from '../../views/overview.ts';
@@ -7,14 +10,14 @@ import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { statusText } from '../../views/status-text.ts';
 import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
 import { screensOf, sentBy } from '../fixtures/task-stack/screens.ts';
-import { type Reply, startWithModel } from './plan/model/fixture.ts';
+import { startWithModel } from './plan/model/fixture.ts';
 import { breakApi, never, restartOf } from './plan/moves-fixture.ts';
 
 const [autonomous, asking] = [presetPolicy('autonomous@2'), presetPolicy('ask@2')];
 
-function withModel(replies: Reply[], replyMs = 5_000): Night {
+function withModel(replies: Parameters<typeof startWithModel>[0]): Night {
   let night!: Night;
-  startWithModel(replies, { policy: asking }, { replyMs, timeoutMs: 300_000 }, (all) => {
+  startWithModel(replies, { policy: asking }, {}, (all) => {
     night = new Night(all);
     return night.watched;
   });
@@ -101,12 +104,13 @@ test("an approver reads the model's cause and the risk that it has named", () =>
 });
 
 test('a cause that comes after the page is sent once, however often the model repeats it', () => {
-  const night = withModel([{ choices: ['wait'], culprit: 'tax' }], 150_000);
+  const isPaged = () => sentBy(night.watched, 'page').length > 0;
+  const night: Night = withModel([() => (isPaged() ? { choices: ['wait'], culprit: 'tax' } : null)]);
   breakApi(night.watched, never);
   const [page, ...notices] = messagesOf(night.run(1_200));
-  // While the model is late, the rules offer a repair of their own.
+  // While the model does not answer, the rules offer a repair of their own.
   const [notice, ...others] = notices.filter(({ title }) => title.includes('the model blames'));
-  expect(night.watched.shell.agent.knowledge.drafts.get('INC-0001')!.length).toBeGreaterThan(1);
+  expect(repliesOf(night.watched.shell.agent.knowledge, 'INC-0001').length).toBeGreaterThan(1);
   expect(page?.title).toBe('INC-0001: Requests fail at nginx');
   expect(causesIn(page?.text)).toEqual(['Cause: not known yet']);
   expect(notice?.title).toBe('The model has explained INC-0001; Requests fail at nginx; the model blames tax');
@@ -124,4 +128,18 @@ test('another culprit, and a repair that needs approval, are news after a page',
   expect(notice?.title).toBe('A repair for INC-0001 awaits approval; Requests fail at nginx; the model blames tax');
   expect(notice?.text).toMatch(/tax is at fault.*homeostat approve INC-0001/s);
   expect(others).toEqual([]);
+});
+
+test('a page fits the screen of a phone, and keeps the last line of the log', () => {
+  const night = new Night({ policy: asking });
+  for (let line = 1; line <= 5; line += 1) {
+    night.logs.set('db-1', `INFO checkpoint ${line} ${'wrote a buffer, '.repeat(11)}`);
+    night.run(5);
+  }
+  night.exit('db-1');
+  const { agent } = night.run(150).watched.shell;
+  const [incident] = agent.knowledge.incidents.values();
+  const text = renderForDisplay(describeIncidentForPage(agent, incident!, night.watched.kernel.nowMs(), { next: [] }));
+  expect(text.join('\n').length).toBeLessThan(1_000);
+  expect(text.at(-1)).toContain('checkpoint 5');
 });

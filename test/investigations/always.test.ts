@@ -1,12 +1,12 @@
-import { incidentNotification } from '../../agent/execute/incident-notification.ts';
-import { addFindings } from '../../investigate/incidents/page-findings.ts';
-import { inLanguage } from '../../model/messages/language.ts';
-import { renderForDisplay } from '../../model/messages/render.ts';
 import { afterAll, assert, expect, test } from 'vitest';
+import { incidentNotification } from '../../agent/execute/incident-notification.ts';
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { readBriefReply } from '../../agent/plan/model/reply.ts';
 import type { SimulatedAgentOptions } from '../../chaos/run.ts';
+import { addFindings } from '../../investigate/incidents/page-findings.ts';
 import { reportOf } from '../../investigate/incidents/report.ts';
+import { inLanguage } from '../../model/messages/language.ts';
+import { renderForDisplay } from '../../model/messages/render.ts';
 import { investigationView, ownerReadAccess } from '../../views/investigation.ts';
 import { publicReadAccess } from '../../views/query/read-access.ts';
 import { approver, untriggeredPlaybooks } from '../campaign/proposal-run.ts';

@@ -94,7 +94,9 @@ async function firstScreens(records: readonly AgentRecord[]): Promise<string[]> 
       .map(renderStatement)
       .join('\n')
       .replace(/\nRule:.*/s, ''),
-    ...web.map((markup) => /<dl class="facts"><dt>Cause.*?<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? ''),
+    ...web.map(
+      (markup) => /<dl class="facts"><dt>Cause.*?<div class="situation">.*?data-row=.*?<\/dl>/s.exec(markup)?.[0] ?? '',
+    ),
   ];
 }
 

@@ -1,9 +1,9 @@
-import { Night } from '../fixtures/task-stack/night.ts';
 import { expect, test } from 'vitest';
 import type { Observation } from '../../model/observation.ts';
 import { buildIncidentReport } from '../../views/report.ts';
 import { missingSliText } from '../../views/work/text.ts';
 import { frontEndsOf } from '../fixtures/task-stack/front-ends.ts';
+import { Night } from '../fixtures/task-stack/night.ts';
 import { actAlonePolicy, screensOf } from '../fixtures/task-stack/screens.ts';
 import { type StackSetup, WatchedStack } from '../fixtures/task-stack/watch.ts';
 

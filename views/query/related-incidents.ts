@@ -70,9 +70,7 @@ export function incidentCauseText({ knowledge }: Pick<ToolScope, 'knowledge'>, i
   if (kind === 'disk-fill' && condition === undefined) return causeText(cause);
   // If the diagnosed cause is only a symptom, show the underlying problem that the engine reported instead.
   const isSymptom = causeTraits[kind]?.symptomOn !== undefined && condition !== undefined && !condition.suspected;
-  return isSymptom
-    ? renderStatement(conditionTitle(condition))
-    : words.cause(kind, entity.id, condition, diagnosed);
+  return isSymptom ? renderStatement(conditionTitle(condition)) : words.cause(kind, entity.id, condition, diagnosed);
 }
 
 export function decisionStepsText({ plan }: Decision): string {

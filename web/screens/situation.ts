@@ -1,6 +1,12 @@
 import { entityKey } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
-import { type Briefing, type BriefingRow, leadingBriefing, restOfSituation, withoutHeadline } from '../../views/briefing.ts';
+import {
+  type Briefing,
+  type BriefingRow,
+  leadingBriefing,
+  restOfSituation,
+  withoutHeadline,
+} from '../../views/briefing.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { impactText } from '../../views/situation/text.ts';

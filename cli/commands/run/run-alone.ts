@@ -99,7 +99,14 @@ export function printIncidentsLive(io: CliIo, config: Config, userLanguage: Disp
   return () => clearInterval(timer);
 }
 
-function incidentSummaryText({ id, severity, title, headline, diagnosis, signals = [] }: Partial<IncidentView>): string {
+function incidentSummaryText({
+  id,
+  severity,
+  title,
+  headline,
+  diagnosis,
+  signals = [],
+}: Partial<IncidentView>): string {
   const [cause] = diagnosis?.causes ?? [];
   const what = headline ?? title;
   if (cause?.condition)

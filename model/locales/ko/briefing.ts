@@ -30,9 +30,6 @@ export const briefingTexts = {
   '{0} was stopped on request': '{0}이(가) 요청에 따라 중지됨',
   '{0} changed {1} of {2}': '{0}이(가) {2}의 {1}을(를) 변경함',
   'probably this change: {0}': '이 변경일 가능성이 높습니다: {0}',
-  'it shows as: {0}': '드러난 증상: {0}',
-  'not known yet; suspected: {0}': '아직 알 수 없음; 의심: {0}',
-  'not known yet; the clearest symptom: {0}': '아직 알 수 없음; 가장 뚜렷한 증상: {0}',
   'Check the change of {0} first, and take it back yourself if it is wrong ({1}).':
     '먼저 {0}의 변경을 확인하고, 잘못되었다면 직접 되돌리세요({1}).',
   'Check the change of {0} first. If it is wrong, this proposes its undo:':
@@ -97,7 +94,6 @@ export const briefingTexts = {
   'no change was seen near it': '주변에서 관측된 변경 없음',
   'no symptom is left': '남은 증상 없음',
   'Already done: {0}': '이미 한 조치: {0}',
-  '{0}; the cause is not known': '{0}; 원인 불명',
   'suspected: {0}': '의심: {0}',
   '{0} was created': '{0} 생성됨',
   '{0} was changed': '{0} 변경됨',

@@ -1,5 +1,4 @@
 export const investigateTexts: Readonly<Record<string, string>> = {
-  'The investigation of {0} has ended': '{0} 조사가 끝났습니다',
   'A repair for {0} awaits approval': '{0}의 복구안이 승인을 기다립니다',
   'The repair for {0} expired without an answer': '{0}의 복구안이 응답 없이 만료되었습니다',
   'the draft is kept, and proposed when this has passed': '초안은 보관되며, 이 제한이 풀리면 제안됩니다',
@@ -23,7 +22,6 @@ export const investigateTexts: Readonly<Record<string, string>> = {
   'a scan changes nothing, and has not checked this change':
     '스캔은 아무것도 변경하지 않으며, 이 변경을 검사하지 않았습니다',
   INVESTIGATION: '조사',
-  INVESTIGATIONS: '조사 결과',
   'its findings are not stored on this agent': '조사 결과가 이 에이전트에 저장되어 있지 않습니다',
   'Investigation by the language model {0} (unverified)': '언어 모델 {0}의 조사(검증되지 않음)',
   'The model is investigating.': '모델이 조사 중입니다.',
@@ -40,5 +38,4 @@ export const investigateTexts: Readonly<Record<string, string>> = {
   'Incomplete: {0}': '미완료: {0}',
   'It is tried again at {0}.': '{0}에 다시 시도합니다.',
   'homeostat doctor checks the model and its budgets.': 'homeostat doctor로 모델과 예산을 점검하세요.',
-  '{0} found, unverified: {1}': '{0}의 조사 결과(검증되지 않음): {1}',
 };

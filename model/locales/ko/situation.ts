@@ -86,7 +86,6 @@ export const situationTexts = {
   '{0} stops at the next failure': '{0} 추가 장애 시 중단',
   '{0} will miss its SLO in about {1}': '{0} 약 {1} 후 SLO 위반 예상',
   '{0} will reach the limit of its {1} in about {2}': '{0} 약 {2} 후 {1} 한도 도달 예상',
-  '{0}; no healthy instance': '{0}; 정상 인스턴스는 영향 없음',
   '{0}; {1} healthy, {2} of capacity': '{0}; 정상 {1}개, 용량의 {2}',
   'Revert a change of *': '* 변경 되돌리기',
   'Block addresses on *': '*에서 주소 차단',

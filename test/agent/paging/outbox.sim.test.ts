@@ -106,7 +106,11 @@ test.each<AgentSetup>([{ restart: 'deny' }, { restart: 'ask' }, { mode: 'observe
     const { view } = started({ ...setup, notifiers: [] }, 3 * minuteMs);
     expect(view()).toMatchObject({
       called: [{ sent: false }],
-      notifications: [{ kind: 'page', delivered: false, deliveries: [] }],
+      // The page of a SEV1 goes out before its repair asks for approval, which is then news.
+      notifications: [
+        { kind: 'page', delivered: false, deliveries: [] },
+        ...(setup.restart === 'ask' ? [{ kind: 'notice' }] : []),
+      ],
     });
     expect(incidentText(view())).toContain('no receiver is configured');
   },
