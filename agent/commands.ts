@@ -25,7 +25,7 @@ import { findEntities } from './monitor/find-entities.ts';
 import { handleLimitOverrideCommand } from './override.ts';
 import { isPatchCommand, runPatchCommand } from './patching/commands.ts';
 import type { AgentStateForPatching } from './patching/state.ts';
-import { runProposalCommand } from './plan/proposals/commands.ts';
+import { offerAgain, runProposalCommand } from './plan/proposals/commands.ts';
 import type { AgentStateForProposals } from './plan/proposals/scope.ts';
 import { type ProposalCaller, waitingProposalCallers } from './plan/proposals/state.ts';
 import { canRunCommand, roleOfOperator } from './policy/authorization.ts';
@@ -57,7 +57,7 @@ export function handleOperatorCommand(agent: CommandScope, log: StepLog, request
   if (result === null) return;
   // Do not cache the immediate result of these commands. It is only a listing, a preview or a refusal, so a retry is
   // safe to evaluate again.
-  if (!['list-moves', 'plan-rollout', 'propose', 'draft-plan'].includes(command.type))
+  if (!['list-moves', 'plan-rollout', 'propose', 'draft-plan', 'offer-again'].includes(command.type))
     cacheResult(agent.answered, key, result);
   log.requests.push({ type: 'answer-command', ...caller, result });
 }
@@ -159,6 +159,8 @@ function executeCommand(agent: CommandScope, log: StepLog, request: CommandReque
     case 'unpin-model':
     case 'roll-back-model':
       return handleModelCommand(agent, log, command, person, nowMs);
+    case 'offer-again':
+      return offerAgain(agent, { ...request, command }, nowMs);
     case 'list-moves':
     case 'propose':
     case 'draft-plan':

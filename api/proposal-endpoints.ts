@@ -68,6 +68,13 @@ export const proposalEndpoints = {
     summary: 'Proposes a plan or a patch without naming an incident',
     body: proposal,
   },
+  offerAgain: {
+    method: 'post',
+    path: '/v1/decisions/:id/offer-again',
+    scope: 'answer',
+    summary: 'Offers a rejected or expired plan again, as a new decision that needs an approval; an incident id names its latest',
+    body: z.strictObject({}),
+  },
   draft: {
     method: 'post',
     path: '/v1/incidents/:id/drafts',

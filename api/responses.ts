@@ -66,6 +66,7 @@ export interface ApiResponseBodies {
   readonly moves: { readonly moves: readonly CandidateAction[]; readonly message?: string };
   readonly checkChange: ProposalResponse;
   readonly proposeChange: ProposalResponse;
+  readonly offerAgain: ProposalResponse;
   readonly checkProposal: ProposalResponse;
   readonly propose: ProposalResponse;
   readonly draft: ProposalResponse;

@@ -13,6 +13,7 @@ export const sessionCommands: ReadonlyMap<EndpointName, AgentCommand['type']> = 
   ['checkProposal', 'list-moves'],
   ['propose', 'propose'],
   ['proposeChange', 'propose'],
+  ['offerAgain', 'offer-again'],
   ['draft', 'draft-plan'],
   ['giveFeedback', 'feedback'],
   ['stopAfterStep', 'stop-after-step'],

@@ -1,5 +1,5 @@
 import type { AgentCommand } from '../model/command.ts';
-import type { DecisionId } from '../model/entity.ts';
+import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
 import { t, term } from '../model/messages/language.ts';
 import { isWrittenPlan } from '../model/plans/written-steps.ts';
@@ -91,9 +91,17 @@ export class Conversation {
     const refusal = isWrite(parsed.entry) || parsed.entry.name === 'rehearse' ? turn.writeRefusal() : null;
     if (refusal !== null) return replyPrivately(turn, () => refusal);
     if (doubt && isWrite(parsed.entry)) return this.#refuse(turn, () => doubt);
+    if (parsed.kind === 'write' && parsed.command.type === 'offer-again') return this.offerAgain(turn, parsed.command.id);
     if (parsed.kind === 'write' && isOrder(parsed.entry))
       return submitOrder(api, turn, parsed.command, this.#cardOptions);
     return parsed.kind === 'write' ? this.#write(turn, parsed, parsed.command) : this.#call(turn, parsed);
+  }
+
+  /** Asks for a rejected or expired plan again, and replies with its new card. */
+  offerAgain(turn: ChatTurn, id: DecisionId | IncidentId): Promise<void> {
+    const refusal = turn.writeRefusal();
+    if (refusal !== null) return replyPrivately(turn, () => refusal);
+    return submitOrder(this.#api, turn, { type: 'offer-again', id }, this.#cardOptions);
   }
 
   /** Submits a command, and replies with what changed or why nothing did. */

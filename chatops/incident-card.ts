@@ -25,7 +25,7 @@ import { outcomeReason } from '../views/outcome-reason.ts';
 import { isProposal, proposalApprovalWarnings, proposalView } from '../views/proposal.ts';
 import { incidentPages } from '../views/sent-pages.ts';
 import { impactsOfIncident } from '../views/situation/impacts.ts';
-import { isAwaitingAnswer } from '../views/situation/offers.ts';
+import { canOfferAgain, isAwaitingAnswer } from '../views/situation/offers.ts';
 import type { SituationSources } from '../views/situation/sources.ts';
 import { incidentTitle, planTitle } from '../views/situation/titles.ts';
 import { optionalWrittenField } from '../views/written-text.ts';
@@ -105,7 +105,7 @@ export function incidentCard(
       escapeForDisplay(options.clusterId, 200),
     ],
     buttons: isOpen
-      ? buttonsOf(incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) })
+      ? buttonsOf(sources, incident, decision, waiting, { ...options, showsText: fitsInChat(written ?? []) })
       : keepButtons(knowledge, incident, options),
   };
   return { message, decisionId: decision?.id ?? null, planHash: decision?.plan.planHash ?? null };
@@ -260,6 +260,7 @@ function keepButtons(knowledge: Knowledge, incident: Incident, { tokenOf }: Inci
 }
 
 function buttonsOf(
+  sources: SituationSources,
   { id }: Incident,
   decision: Decision | null,
   waiting: readonly Decision[],
@@ -282,6 +283,7 @@ function buttonsOf(
     ...(decision && decisionState(decision) === 'acting'
       ? [button('stop-after-step', t`Stop after step`, 'danger')]
       : []),
+    ...(decision && canOfferAgain(sources, decision) ? [button('offer-again', t`Offer it again`, 'primary')] : []),
     button('details', t`Details`),
     button('own', t`I own this`),
   ];

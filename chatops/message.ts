@@ -15,7 +15,7 @@ export interface ChatMessageField {
   readonly value: ChatTextSegments;
 }
 
-export type ButtonKind = 'approve' | 'deny' | 'details' | 'keep' | 'own' | 'stop-after-step';
+export type ButtonKind = 'approve' | 'deny' | 'details' | 'keep' | 'offer-again' | 'own' | 'stop-after-step';
 
 export interface ChatButton {
   readonly verb: ButtonKind | 'confirm' | 'cancel';

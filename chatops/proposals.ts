@@ -97,9 +97,10 @@ function replyWithRefusal(
 
 function nextText(
   incidentId: IncidentId,
-  { decisionId, effect, steps }: ProposalResult,
+  { decisionId, effect, steps, lacksApprover }: ProposalResult,
   approver: RequiredApprover | null,
 ): string {
+  if (lacksApprover) return `incident ${incidentConfirmationNumber(incidentId)}`;
   if (effect === 'deny') return `moves ${incidentConfirmationNumber(incidentId)}`;
   if (decisionId === null)
     return `propose ${incidentConfirmationNumber(incidentId)} ${steps.map(proposedStepText).join(' ')}`;

@@ -60,6 +60,8 @@ export type AgentCommand =
       readonly reason: string | null;
     }
   | { readonly type: 'revoke'; readonly decisionId: DecisionId; readonly reason: string | null }
+  /** Asks for a rejected or expired plan again. An incident's id names the latest such plan. */
+  | { readonly type: 'offer-again'; readonly id: DecisionId | IncidentId }
   | { readonly type: 'pause'; readonly why: string; readonly now: boolean }
   | { readonly type: 'resume'; readonly why: string }
   | { readonly type: 'hold'; readonly entity: EntityRef; readonly forMs: number; readonly why: string }

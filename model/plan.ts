@@ -309,6 +309,8 @@ export interface Plan {
   readonly origin: 'rules' | 'model' | 'person';
   /** Set for a proposed plan, whose `playbook` is then `proposal`. */
   readonly proposal?: PlanProposal;
+  /** Set if an operator has asked for a rejected or expired plan again. The plan keeps its author, and always asks. */
+  readonly offeredAgain?: { readonly decisionId: DecisionId; readonly by: Operator };
   /** The trust level of the data that the plan is based on. */
   readonly trust: TrustLevel;
   /** Hex SHA-256 over playbook, steps, checks, verification and footprint. */

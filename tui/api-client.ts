@@ -125,7 +125,7 @@ function refused(code: string, message: string, hint: string | null): CommandRes
 
 function requestOf(command: AgentCommand): OutgoingRequest | null {
   const request = httpRequestOf(command);
-  const isSlow = command.type === 'propose' || command.type === 'draft-plan';
+  const isSlow = ['propose', 'draft-plan', 'offer-again'].includes(command.type);
   return request && isSlow ? { ...request, timeoutMs: rehearsalTimeoutMs } : request;
 }
 

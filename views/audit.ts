@@ -84,9 +84,9 @@ function auditFieldsOf(record: AgentRecord): AuditFields {
     case 'plan':
       return {
         id: record.decisionId,
-        what: t`plan ${record.playbook}`,
+        what: record.offeredAgain ? t`${record.offeredAgain.decisionId} offered again` : t`plan ${record.playbook}`,
         target: targetsOf(record.footprint.targets),
-        who: proposalView(record)?.by ?? 'agent',
+        who: record.offeredAgain?.by.id ?? proposalView(record)?.by ?? 'agent',
         result: planBenefitText(record),
       };
     case 'verdict':

@@ -4,7 +4,7 @@ import type { ActionSpec, RiskClass } from '../model/actions.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { t, term } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
-import { isPageOnlyPlan, type Plan } from '../model/plan.ts';
+import { isPageOnlyPlan } from '../model/plan.ts';
 import { optionKeyOf, type PlanOption } from '../model/plans/moves.ts';
 import { proposalStepsMax } from '../model/plans/proposal.ts';
 import { shellQuote } from '../model/strings/shell-quote.ts';
@@ -97,11 +97,6 @@ export function otherOptionsOf(
 function commandOf(id: IncidentId, { steps }: PlanOption): string {
   if (steps.some(({ action }) => action.name === 'change.revert')) return 'homeostat change ls';
   return proposeCommandOf(id, steps) ?? `homeostat plan moves ${id}`;
-}
-
-/** The command that asks for a rejected plan again. Null if its steps cannot be typed exactly. */
-export function offerAgainCommand({ incidentId, steps, undoes }: Plan): string | null {
-  return undoes?.[0] ? `homeostat change undo ${shellQuote(undoes[0].setId)}` : proposeCommandOf(incidentId, steps);
 }
 
 function proposeCommandOf(id: IncidentId, steps: PlanOption['steps']): string | null {

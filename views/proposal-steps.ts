@@ -120,5 +120,8 @@ export function proposalResultLines(result: ProposalResult): string[] {
     ...deniedBecause.map((reason) => `- ${reason}`),
     ...(deniedBecause.length > 0 && asksBecause.length > 0 ? [t`it would also need approval:`] : []),
     ...new Set(asksBecause.map((reason) => `- ${reason}`)),
+    ...(result.lacksApprover
+      ? [t`nobody could approve it: you are the only approver, and approval.ownRequest is false in the policy`]
+      : []),
   ];
 }

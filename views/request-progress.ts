@@ -53,13 +53,15 @@ export function requestProgressOf({
     const isHeld = verdict?.effect === 'deny' && !verdict.checks.some(({ code }) => code === 'GUARD_NEW_CONSEQUENCE');
     return isHeld ? progress('held', verdict.why) : progress('waiting');
   }
+  const again = card?.commands.find(({ kind }) => kind === 'offer-again');
+  const wayBack = again && t`to offer it again: ${`reoffer ${id}`}`;
   if (approval?.state === 'withdrawn' || approval?.state === 'expired')
     return progress(
       'ended',
       approval.why,
-      t`${id} has changed nothing. Check "status", and ask again if it is still needed.`,
+      wayBack ?? t`${id} has changed nothing. Check "status", and ask again if it is still needed.`,
     );
   const refusal = approval?.answers.find(({ answer }) => answer === 'deny');
   const why = refusal ? [t`deny by ` + refusal.person.id, refusal.reason ?? []].flat().join(': ') : approval?.why;
-  return progress('ended', why, t`Nothing has changed.`);
+  return progress('ended', why, t`Nothing has changed.`, wayBack);
 }

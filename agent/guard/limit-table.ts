@@ -51,6 +51,7 @@ import {
   checkCircuitBreaker,
   checkErrorBudget,
   checkEvidenceTrust,
+  checkOfferedAgain,
   checkPlanOrigin,
   checkPolicyWindows,
   checkRehearsal,
@@ -252,6 +253,7 @@ export const limitTable: readonly Limit[] = [
     waivers: ['patchUnlessOpen'],
   },
   { name: 'origin', check: checkPlanOrigin, binds: newChanges, waivers: ['proven'] },
+  { name: 'offeredAgain', check: checkOfferedAgain, binds: newChanges },
   { name: 'evidence', check: checkEvidenceTrust, binds: newChanges, ownPolicyOnly: true, waivers: ['proven'] },
   { name: 'rehearsal', check: checkRehearsal, binds: newChanges, waivers: ['proven'] },
   {

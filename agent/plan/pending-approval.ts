@@ -33,6 +33,12 @@ export function isRequestAwaitingWarmUp({ approval }: Decision, beganAtMs: numbe
   return approval.requestedAtMs < beganAtMs && Math.abs(nowMs - beganAtMs) < warmUpMs;
 }
 
+/** Whether an operator has asked for a plan again, and it is still open. The rules would drop it as rejected. */
+export function isOfferedAgain(decision: Decision | null): boolean {
+  if (decision?.plan.offeredAgain === undefined || decision.outcome !== null) return false;
+  return decision.approval?.state === 'requested' || decision.approval?.state === 'approved';
+}
+
 /** Whether an approved plan only waits for its turn. No rival replaces it then; the wait ends with the approval. */
 export function isApprovedAndWaiting(agent: AgentStateForGuard, decision: Decision | null, nowMs: number): boolean {
   if (decision?.approval?.state !== 'approved' || decision.outcome !== null) return false;

@@ -15,8 +15,8 @@ import { candidateOf } from './candidate.ts';
 import { adopt, dropCurrent, unapprovedPlans } from './decide.ts';
 import { askModelToPlan } from './model/trigger.ts';
 import { recordOptions } from './options.ts';
-import { isApprovalAwaitingEngine, isApprovedAndWaiting, isRequestAwaitingWarmUp } from './pending-approval.ts';
-import { causeKeyOf } from './plan-effects.ts';
+import { isApprovalAwaitingEngine, isApprovedAndWaiting, isOfferedAgain, isRequestAwaitingWarmUp } from './pending-approval.ts';
+import { causeKeyOf, covers } from './plan-effects.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf, isPending } from './planner-state.ts';
 import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
@@ -65,7 +65,8 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
       dropCurrent(agent, log, planning, nowMs, statement('incident-silenced'));
       continue;
     }
-    if (agent.options.rehearses && hasStaleRehearsal(agent, log, planning, nowMs))
+    const isAskedFor = isOfferedAgain(currentDecision(agent.knowledge, planning));
+    if (agent.options.rehearses && !isAskedFor && hasStaleRehearsal(agent, log, planning, nowMs))
       dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
     const awaitsPreview = awaitPatchPreview(agent, log, planning, nowMs);
     const { pace, pending, patch, turns } = planning;
@@ -107,6 +108,8 @@ function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, n
   const planning = incidentPlanningOf(agent.planner, incident.id);
   const { kept, dropped } = applyVetoes(proposeCandidates(situation), situation);
   const drafts = kept.map(({ draft }) => draft);
+  // What an operator has asked for gives way only to another repair that needs no operator.
+  if (isOfferedAgain(last) && !kept.some((one) => runsUnattended(one) && !covers(last!.plan, one.draft))) return;
   if (kept.length === 0) {
     if (last !== null && isAwaitingPlanEffect(last, nowMs)) return;
     if (last !== null && isRequestAwaitingWarmUp(last, agent.monitor.beganAtMs, nowMs)) return;

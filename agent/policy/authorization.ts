@@ -80,6 +80,7 @@ export const roleNeeded: Readonly<Record<AgentCommand['type'], OperatorRole>> = 
   'start-rollout': 'approver',
   propose: 'operator',
   'draft-plan': 'operator',
+  'offer-again': 'operator',
   pause: 'operator',
   hold: 'operator',
   silence: 'operator',

@@ -95,7 +95,7 @@ export function apiCommandHandlers({ agent }: ApiDependencies): ApiHandlers<Comm
  * Returns the decision id, or throws a 404 if it is unknown. The decision need not be awaiting approval: the agent then
  * replies with what blocks it.
  */
-function requireDecisionId(agent: AgentApi, id: string): DecisionId {
+export function requireDecisionId(agent: AgentApi, id: string): DecisionId {
   return recall(agent.knowledge(), id).decisions.get(id as DecisionId)?.id ?? throwNotFound('approval', id);
 }
 

@@ -19,6 +19,7 @@ import {
   authenticatedUserOf,
   createCommandSubmitter,
   requireCommandAccepted,
+  requireDecisionId,
   requireIncidentId,
 } from './commands.ts';
 
@@ -29,7 +30,7 @@ const draftsMax = 256;
 
 export function proposalHandlers({
   agent,
-}: ApiDependencies): ApiHandlers<'moves' | 'checkProposal' | 'propose' | 'checkChange' | 'proposeChange' | 'draft'> {
+}: ApiDependencies): ApiHandlers<'moves' | 'checkProposal' | 'propose' | 'checkChange' | 'proposeChange' | 'offerAgain' | 'draft'> {
   const submit = createCommandSubmitter(agent);
   const drafts = new Map<string, Promise<ProposalResponse>>();
   const propose = async (context: Context<ApiAccessEnv>, id: string | null, body: ProposalBody, dryRun: boolean) => {
@@ -51,6 +52,10 @@ export function proposalHandlers({
     proposeChange: ({ context, body }) => propose(context, null, body, false),
     checkProposal: ({ context, id, body }) => propose(context, id, body, true),
     propose: ({ context, id, body }) => propose(context, id, body, false),
+    async offerAgain({ context, id }) {
+      const named = id.startsWith('INC-') ? requireIncidentId(agent, id) : requireDecisionId(agent, id);
+      return proposedOf(agent, context, await submit(context, { type: 'offer-again', id: named }));
+    },
     async draft({ context, id }) {
       const t = bindTranslatorToLanguage();
       const incidentId = requireIncidentId(agent, id);

@@ -7,7 +7,8 @@ timezone: UTC
 people:
   oncall: { users: ["token:local"] }      # you: the token that the first start writes
 
-approval: { from: [oncall], need: 1, expires: 30m }
+# A sole operator approves their own proposals. Remove ownRequest once there is a second approver.
+approval: { from: [oncall], need: 1, expires: 30m, ownRequest: true }
 
 rules:
   - id: ask-me-first

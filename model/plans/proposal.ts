@@ -73,6 +73,8 @@ export interface ProposalResult<Text = string> {
   readonly deniedBecause?: readonly Text[];
   /** Set if the proposal is denied only by limits that end by themselves. */
   readonly mustWait?: true;
+  /** Set after a dry run if only the proposer could approve the plan, and the policy does not let them. */
+  readonly lacksApprover?: true;
   /** Those of `reasons` that an approval, or a short wait, lifts. */
   readonly asksBecause?: readonly Text[];
   /** What the plan would change, with the values that its steps resolve to. */

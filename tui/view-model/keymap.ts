@@ -25,6 +25,7 @@ export type KeyAction =
   | 'copy-text'
   | 'approve'
   | 'reject'
+  | 'reoffer'
   | 'own'
   | 'override'
   | 'feedback'
@@ -240,6 +241,14 @@ export const defaultKeymap: Keymap = [
     means: phrase('reject (asks first)'),
     hintOn: ['overview', 'incident', 'plan'],
     hint: phrase('reject '),
+  },
+  {
+    action: 'reoffer',
+    keys: ['r'],
+    group: 'act',
+    means: phrase('offer a rejected or expired repair again'),
+    hintOn: ['overview', 'incident', 'plan'],
+    hint: phrase('offer again '),
   },
   {
     action: 'own',

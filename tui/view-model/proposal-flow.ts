@@ -79,7 +79,7 @@ export function applyProposalResponse(ui: UiState, command: ProposalCommand, res
 }
 
 /** A typed order leads to its card, where it is approved and shows its result. */
-function showOrderedPlan(ui: UiState, result: CommandResult): UiState {
+export function showOrderedPlan(ui: UiState, result: CommandResult): UiState {
   const id = result.ok && result.proposed?.decisionId;
   if (!id || ui.dialog !== null || ui.typed !== null || ui.isFiltering) return ui;
   return { ...navigateToRoute(ui, { screen: 'plan', id }), scroll: 0, showsChecks: false, notice: ui.notice };

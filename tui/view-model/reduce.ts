@@ -1,3 +1,4 @@
+import { planToOfferAgain } from './subject.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -23,7 +24,7 @@ import { actionOfKey, isMutatingKeyAction, type KeyAction } from './keymap.ts';
 import { mouseReport, reduceMouse } from './mouse.ts';
 import { navigate, runWithArgument } from './navigate.ts';
 import { moveCursor, panelInFocus, rowInFocus, subjectInFocus } from './panel-focus.ts';
-import { applyProposalResponse, openCandidateActionsScreen, rehearseSelectedActions } from './proposal-flow.ts';
+import { applyProposalResponse, openCandidateActionsScreen, rehearseSelectedActions, showOrderedPlan } from './proposal-flow.ts';
 import type { PanelRow } from './table.ts';
 import { applyEditKey, lineText } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
@@ -130,6 +131,13 @@ function propose(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): Tu
     : openCandidateActionsScreen(ui, id as IncidentId);
 }
 
+/** Needs no dialog, because nothing changes until the new card is approved. */
+function offerAgain(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): TuiReducerResult {
+  const id = planToOfferAgain(subjectInFocus(ui, snapshot, view), snapshot);
+  if (id === undefined) return withoutEffect({ ...ui, notice: t`nothing to offer again here` });
+  return { ui: { ...ui, notice: t`waiting for the agent ...` }, effect: { type: 'submit', command: { type: 'offer-again', id } } };
+}
+
 function reduceAction(ui: UiState, action: KeyAction, snapshot: UiSnapshot, view: TuiDisplayOptions): TuiReducerResult {
   switch (action) {
     case 'quit':
@@ -142,6 +150,8 @@ function reduceAction(ui: UiState, action: KeyAction, snapshot: UiSnapshot, view
     case 'approve':
     case 'reject':
       return withoutEffect(openAnswer(ui, subjectInFocus(ui, snapshot, view).decisionId, action, snapshot));
+    case 'reoffer':
+      return offerAgain(ui, snapshot, view);
     case 'pause-entity':
       return withoutEffect(openHold(ui, subjectInFocus(ui, snapshot, view).entity, snapshot));
     case 'adopt':
@@ -188,6 +198,8 @@ function filterKey(ui: UiState, key: string): UiState {
 export function reduceCommandResult(ui: UiState, result: CommandResult, command?: AgentCommand): UiState {
   if (command?.type === 'list-moves' || command?.type === 'propose' || command?.type === 'draft-plan')
     return applyProposalResponse(ui, command, result);
+  if (result.ok && command?.type === 'offer-again' && ui.dialog === null)
+    return showOrderedPlan({ ...ui, notice: result.message }, result);
   if (result.ok) return { ...ui, dialog: null, notice: commandReplyText(result.message, 'tui') };
   const error = result.hint === null ? result.message : `${result.message}; ${result.hint}`;
   if (ui.dialog === null) return { ...ui, notice: error };

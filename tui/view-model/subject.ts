@@ -1,3 +1,4 @@
+import { canOfferAgain } from '../../views/situation/offers.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../model/entity.ts';
 import { canOverrideIncident } from '../../views/needs-you.ts';
 import { shownDecisionId } from './incident-screen.ts';
@@ -35,9 +36,17 @@ export function subjectOf(panels: readonly FilteredSortedPanel[], snapshot: UiSn
   };
 }
 
+/** The plan that the key would offer again: the selected one, or else the latest of the incident. */
+export function planToOfferAgain({ decisionId, incidentId }: Subject, snapshot: UiSnapshot): DecisionId | undefined {
+  const { decisions, incidents } = snapshot.knowledge;
+  const ids = [...((incidentId && incidents.get(incidentId)?.decisionIds) || []), ...(decisionId ? [decisionId] : [])];
+  return ids.flatMap((id) => decisions.get(id) ?? []).findLast((one) => canOfferAgain(snapshot, one))?.id;
+}
+
 /** The actions that would do nothing now, or that the agent would refuse. The bottom row leaves them out. */
 export function idleActions(panels: readonly FilteredSortedPanel[], snapshot: UiSnapshot, ui: UiState): KeyAction[] {
-  const { row, incidentId, decisionId, entity } = subjectOf(panels, snapshot, ui);
+  const subject = subjectOf(panels, snapshot, ui);
+  const { row, incidentId, decisionId, entity } = subject;
   const { screen } = currentRoute(ui);
   const { knowledge } = snapshot;
   const isOpen = incidentId !== null && knowledge.incidents.get(incidentId)?.resolvedAtMs === null;
@@ -46,6 +55,7 @@ export function idleActions(panels: readonly FilteredSortedPanel[], snapshot: Ui
   const works: Partial<Record<KeyAction, unknown>> = {
     approve: isAsking && (step?.commands.some(({ kind }) => kind === 'approve') ?? true),
     reject: isAsking,
+    reoffer: planToOfferAgain(subject, snapshot),
     override: isOpen && canOverrideIncident(knowledge, incidentId),
     own: isOpen,
     propose: isOpen && !(isAsking && screen === 'overview'),

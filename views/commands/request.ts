@@ -47,6 +47,8 @@ export function httpRequestOf(command: AgentCommand): { readonly path: string; r
         body: rest.undo ? rest : command.proposal,
       };
     }
+    case 'offer-again':
+      return { path: `/v1/decisions/${command.id}/offer-again`, body: {} };
     case 'draft-plan':
       return { path: `${incident}/drafts`, body: {} };
     default:

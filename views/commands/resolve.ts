@@ -38,6 +38,8 @@ export function resolveCommand(
   switch (name) {
     case 'stop':
       return stopPlan(args.decisionId!, why, context);
+    case 'reoffer':
+      return { type: 'offer-again', id: args.decisionId ?? incidentId };
     case 'ack':
       return { type: 'own', incidentId: continuing?.id ?? incidentId };
     case 'mute':

@@ -101,6 +101,11 @@ export const commandTable = [
     type: 'answer',
     frontEnds,
   }),
+  entry('reoffer', ['plan'], phrase('Offer a rejected or expired repair again, for approval'), {
+    cli: 'reoffer',
+    type: 'offer-again',
+    frontEnds,
+  }),
   entry(
     'stop',
     ['decision', 'why?'],

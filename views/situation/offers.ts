@@ -1,3 +1,5 @@
+import { whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
+import { silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { explainRemediationBlock } from '../../agent/knowledge/blocked-by.ts';
 import {
   canOverrideIncident,
@@ -11,7 +13,6 @@ import type { Plan } from '../../model/plan.ts';
 import { chooserOf } from '../../model/plans/chooser.ts';
 import { needsConfirmation } from '../../model/plans/confirmation.ts';
 import { isWrittenAction, isWrittenPlan } from '../../model/plans/written-steps.ts';
-import { offerAgainCommand } from '../options.ts';
 import type { SituationSources } from './sources.ts';
 import type { OfferedCommand, StepBlock } from './types.ts';
 
@@ -48,6 +49,16 @@ export function denialsOf(sources: SituationSources, decision: Decision): StepBl
     .filter((block) => !block.asks && stands(block))
     .sort((a, b) => rank(a) - rank(b))
     .map((block) => stepBlock(block, decision.plan.incidentId));
+}
+
+/** Whether the agent would offer a rejected or expired plan again now, as far as a screen can know the guard's verdict. */
+export function canOfferAgain(sources: SituationSources, decision: Decision): boolean {
+  const { knowledge, inventory = null, nowMs } = sources;
+  const { incidentId, footprint } = decision.plan;
+  if (whyNotOfferedAgain(knowledge, inventory, decision) !== null) return false;
+  const isHeld = Object.keys(footprint.targets).some((key) => (knowledge.holds.get(key)?.untilMs ?? 0) > nowMs);
+  if (isHeld || knowledge.paused !== null || silencedUntilMs(knowledge, incidentId) > nowMs) return false;
+  return denialsOf(sources, decision).every(({ rule }) => rule === 'approval');
 }
 
 export const resumeCommand = (): OfferedCommand => ({ kind: 'resume', label: t`Resume`, cli: 'homeostat resume' });
@@ -97,16 +108,16 @@ export function commandsFor(
       });
     commands.push({ kind: 'reject', label: t`Reject`, cli: `homeostat reject ${id}`, planHash });
   }
+  if (canOfferAgain(sources, decision))
+    commands.push({ kind: 'offer-again', label: t`Offer it again`, cli: `homeostat reoffer ${id}` });
   if (knowledge.incidents.get(plan.incidentId)?.resolvedAtMs !== null || blocks.length === 0) return commands;
   if (isLatestPlan(sources, decision) && canOverrideIncident(knowledge, plan.incidentId)) {
     const cli = `homeostat override ${plan.incidentId} --for 30m --why "cannot wait"`;
     commands.push({ kind: 'override', label: t`Override for 30 min`, cli });
   }
   if (knowledge.paused !== null) commands.push(resumeCommand());
-  const again = isRefused(decision) && offerAgainCommand(plan);
-  if (again) commands.push({ kind: 'shell', label: t`Offer it again`, cli: again });
   // The list gives the guard's present verdict on each move, the rejected one included.
-  if (isRefused(decision))
+  if (isRefused(decision) || decision.approval?.state === 'expired')
     commands.push({ kind: 'propose', label: t`Propose a plan`, cli: `homeostat plan moves ${plan.incidentId}` });
   return commands;
 }

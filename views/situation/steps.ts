@@ -1,3 +1,4 @@
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -37,6 +38,7 @@ import { chartOf, roughDuration } from './chart.ts';
 import { headlineRank } from './headline-rank.ts';
 import {
   approveCommandLine,
+  canOfferAgain,
   commandsFor,
   denialsOf,
   isAwaitingAnswer,
@@ -77,7 +79,7 @@ export function nextSteps(
   const held = incidents.flatMap((one) => heldPlans(sources, one, isAtHome));
   // Of equal plans, keep the one under the incident of its cause.
   const distinct = new Map(held.toSorted((a, b) => +isAtHome(a) - +isAtHome(b)).map((one) => [actionsKey(one), one]));
-  for (const one of live) distinct.delete(actionsKey(one));
+  for (const one of live) if (!lacksApprover(sources, one)) distinct.delete(actionsKey(one));
   const planned = new Set([...live, ...held].map(({ plan }) => plan.incidentId));
   const unplanned = new Set(
     causes.filter(({ incidentIds }) => !incidentIds.some((id) => planned.has(id))).map(({ incidentId }) => incidentId),
@@ -94,17 +96,21 @@ export function nextSteps(
     });
 }
 
-/** Plans that have not started: the latest, and earlier ones that are still denied while their cause lasts. */
+/** Plans that have not started: the latest, earlier ones that are still denied while their cause lasts, and the last to offer again. */
 function heldPlans(sources: SituationSources, incident: Incident, isAtHome: (one: Decision) => boolean): Decision[] {
   if (incident.pendingRecovery !== undefined) return [];
   const all = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id) ?? []);
-  return [...new Map(all.map((one) => [actionsKey(one), one])).values()].filter((one) => {
+  const answerable = all.filter(({ approval }) => !approval?.lacksApprover);
+  const held = [...new Map(answerable.map((one) => [actionsKey(one), one])).values()].filter((one) => {
     if (one.outcome !== null || one.actions.size > 0 || isPageOnlyPlan(one.plan)) return false;
     if (isRuledOutByModel(sources.knowledge, one.plan)) return false;
     if (one.approval?.state === 'withdrawn' || one.approval?.state === 'superseded') return false;
     const isCurrent = isLatestPlan(sources, one) && incident.state !== 'open' && incident.state !== 'abstained';
     return isCurrent || (isAtHome(one) && denialsOf(sources, one).length > 0);
   });
+  if (all.some((one) => isAwaitingAnswer(one, sources.nowMs) && !lacksApprover(sources, one))) return held;
+  const again = all.findLast((one) => !['person', 'mcp'].includes(chooserOf(one.plan)) && canOfferAgain(sources, one));
+  return again === undefined || held.includes(again) ? held : [...held, again];
 }
 
 /** Lower comes first. Many plans cannot be rehearsed, so a lost service outranks what the twin expects. */

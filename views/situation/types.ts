@@ -121,7 +121,7 @@ export interface StepBlock {
 
 export interface OfferedCommand {
   /** `shell` is an engine's own command, and `propose` lists what can be proposed: show their `cli`. */
-  readonly kind: 'approve' | 'reject' | 'override' | 'resume' | 'propose' | 'shell' | 'show';
+  readonly kind: 'approve' | 'reject' | 'offer-again' | 'override' | 'resume' | 'propose' | 'shell' | 'show';
   /** For a button. */
   readonly label: string;
   /** The whole command line. */

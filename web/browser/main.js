@@ -92,7 +92,8 @@ async function send(path, fields) {
       showDialog('propose', templateOf(markup));
       return '';
     }
-    if (path.endsWith('/v1/proposals')) location.assign(`/plans/${decisionId}`);
+    const leavesPlan = path.endsWith('/offer-again') && /^\/(plans\/|ask)/.test(location.pathname);
+    if (path.endsWith('/v1/proposals') || leavesPlan) location.assign(`/plans/${decisionId}`);
     if (proof !== undefined) localStorage.proof = proof;
     dialog.close();
     showNotice(message);
@@ -192,7 +193,7 @@ document.addEventListener('submit', async (event) => {
   if (form.matches('.inquiry')) return inquire(form);
   if (isSending) return;
   const isRehearsal = form.id === 'propose';
-  if (isRehearsal && document.getElementById('sign-in')) return openDialog();
+  if ((isRehearsal || form.id.startsWith('again-')) && document.getElementById('sign-in')) return openDialog();
   isSending = true;
   const error = await send(form.action, fieldsOf(form));
   isSending = false;

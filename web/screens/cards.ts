@@ -22,7 +22,9 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
     const key = (letter: string) => (step === (firstRequest ?? steps[0]) ? letter : '');
     const isLeading =
       props.knowledge.incidents.has(incidentId) && steps.find((one) => one.incidentId === incidentId) === step;
-    const card = state === 'approval' ? cardOf(props, decisionId!) : null;
+    // A request that nobody may approve can still be rejected.
+    const isAnswerable = state === 'approval' || step.commands.some(({ kind }) => kind === 'reject');
+    const card = isAnswerable ? cardOf(props, decisionId!) : null;
     const rollout = card && rolloutOfApproval(props.knowledge, card.id);
     const change = rollout
       ? html`${rolloutPlanHtml(rollout)}<small>${renderForDisplay(props.knowledge.decisions.get(decisionId!)?.verdict?.why ?? null)}</small>`
@@ -54,6 +56,7 @@ export function blockHtml({ rule, why, freedBy, ruleToAdd }: StepBlock, state: N
 /** Null for the commands that have their button elsewhere on the page. */
 function commandHtml({ id, incidentId, blocks }: NextStep, { kind, label, cli }: OfferedCommand): Html | null {
   if (kind === 'shell') return html`<code>${cli}</code>`;
+  if (kind === 'offer-again') return offerAgainButton(id, label);
   if (kind === 'propose') return html`<span><a href="/stories/${incidentId}/propose">${label}</a></span>`;
   if (kind !== 'override') return null;
   return dialogButton({
@@ -64,6 +67,12 @@ function commandHtml({ id, incidentId, blocks }: NextStep, { kind, label, cli }:
     path: `/v1/incidents/${incidentId}/override`,
     sends: { for: '30m' },
   });
+}
+
+/** Needs no dialog, because nothing changes until the new card is approved. */
+export function offerAgainButton(id: string, label: string): Html {
+  const path = `/v1/decisions/${id}/offer-again`;
+  return html`<form method="post" action="${path}" id="again-${id}"><button data-posts="${path}" class="go">${label}</button></form>`;
 }
 
 function stopButton(id: string): Html {

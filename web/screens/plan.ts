@@ -10,7 +10,7 @@ import { requestProgressOf } from '../../views/request-progress.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { stepOfDecision } from '../../views/situation/steps.ts';
 import { approvalDetails } from './approval.ts';
-import { blockHtml, stepCards } from './cards.ts';
+import { blockHtml, offerAgainButton, stepCards } from './cards.ts';
 import { headlineHtml, incidentLink, type WebScreenProps } from './screen.ts';
 
 /** One plan from its card to its result. A typed order leads here. */
@@ -23,12 +23,15 @@ export function planScreen(props: WebScreenProps): Html | null {
     approvalCardOf(props.agent, id),
   ];
   if (decision === undefined || view === null || card === null) return null;
-  const { stage, title, lines } = requestProgressOf({ ...view, card });
+  // Buttons take the place of the commands that chat names.
+  const { stage, title, lines } = requestProgressOf({ ...view, card: { ...card, commands: [] } });
   const incident = knowledge.incidents.get(card.incidentId);
   const blocks = view.state === 'denied' ? card.blocks.map((block) => blockHtml(block, 'blocked')) : [];
+  const again = card.commands.find(({ kind }) => kind === 'offer-again');
+  const buttons = again ? html`<div class="buttons">${offerAgainButton(id, again.label)}</div>` : null;
   const body =
     stage === 'ended'
-      ? html`<article class="ask">${writtenHtml(card.written)}${blocks}${approvalDetails(card, null)}</article>`
+      ? html`<article class="ask">${writtenHtml(card.written)}${blocks}${buttons}${approvalDetails(card, null)}</article>`
       : stepCards(props, [stepOfDecision(situationSourcesOf(props.agent), decision)]);
   return html`${headlineHtml(title)}${[...lines, ...deniedOrderHints(knowledge, decision)].map((line) => html`<p class="lead">${line}</p>`)}
 <h2 class="unseen">${t`Plan`}</h2>${body}${incident ? html`<p class="pager">${incidentLink(knowledge, incident)}</p>` : null}`;

@@ -76,8 +76,8 @@ function candidateRow(candidate: CandidateAction): Html {
 /** The verdict and rehearsal of a dry run, with the button that proposes exactly these steps. */
 export function rehearsalDialog(id: IncidentId, result: ProposalResult): Html {
   const body = html`${proposalResultLines(result).map((line) => html`<p>${line}</p>`)}`;
-  if (result.effect === 'deny')
-    return html`<form><h2 id="asks">${t`The guard would deny this plan`}</h2>${body}
+  if (result.effect === 'deny' || result.lacksApprover)
+    return html`<form><h2 id="asks">${result.lacksApprover ? t`Nobody could approve this plan` : t`The guard would deny this plan`}</h2>${body}
 <div class="buttons"><button type="button" data-closes autofocus>${t`Close`}</button></div></form>`;
   const steps = result.steps.map(
     (step) => html`<input type="hidden" name="steps" value="${encodeURIComponent(JSON.stringify(step))}">`,

@@ -72,6 +72,13 @@ export function checkPlanOrigin({ plan, policy }: GuardContext): GuardCheck {
   return failedCheck('origin', 'ask', 'GUARD_RULE_ASK', statement('model-may-not-choose', { playbook }));
 }
 
+/** A plan that an operator has asked for again is an offer, so it asks even if its fault has been proven since. */
+export function checkOfferedAgain({ plan: { offeredAgain } }: GuardContext): GuardCheck[] {
+  if (offeredAgain === undefined) return [];
+  const why = templated(phrase('{0} asked for the repair of {1} again'), offeredAgain.by.id, offeredAgain.decisionId);
+  return [failedCheck('offeredAgain', 'ask', 'GUARD_PROPOSAL', why)];
+}
+
 /**
  * Requires approval if the plan's evidence comes from a source that is not trusted enough.
  * - Data from an engine justifies any action.

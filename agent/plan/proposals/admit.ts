@@ -1,3 +1,6 @@
+import { requesterOfRepeat, whyNotOfferedAgain } from './offered-again.ts';
+import { dropCurrent } from '../decide.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
@@ -75,7 +78,7 @@ export function processProposalQueue(agent: AgentStateForProposals, log: StepLog
  */
 function isUntimelyOffer(agent: AgentStateForProposals, plan: Plan, nowMs: number): boolean {
   const id = plan.proposal?.remembered;
-  if (id === undefined) return false;
+  if (id === undefined || plan.offeredAgain) return false;
   const earlier = agent.knowledge.decisions.get(id)?.plan;
   if (earlier === undefined || effectKeyOf(earlier) !== effectKeyOf(plan)) return true;
   const incident = agent.knowledge.incidents.get(plan.incidentId);
@@ -131,7 +134,7 @@ export function withRehearsal(agent: AgentStateForProposals, plan: Plan, found: 
       ? found
       : discardUnreliableRehearsal(agent, incidentPlanningOf(agent.planner, plan.incidentId), plan, found, nowMs);
   const summary =
-    rehearsal.status === 'rehearsed' || patchReviewOf(plan) !== null || plan.proposal?.written
+    rehearsal.status === 'rehearsed' || patchReviewOf(plan) !== null || plan.proposal?.written || plan.offeredAgain
       ? plan.summary
       : statement('each', { all: [plan.summary, statement('unrehearsed')] });
   return { ...plan, atMs: nowMs, rehearsal, summary };
@@ -155,6 +158,7 @@ export function whyClosedToProposals(
 
 function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, dryRun: boolean, nowMs: number): Result {
   if (dryRun) return resultOf(agent, unnumbered, evaluatePlan(agent, unnumbered, 'apply', nowMs)!, null);
+  if (unnumbered.offeredAgain) return decideAgain(agent, log, unnumbered, nowMs);
   const { knowledge, proposals } = agent;
   const open = openBeside(agent, unnumbered);
   const same = open.find(
@@ -171,20 +175,53 @@ function decide(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, d
     numbered.incidentId === noIncident && evaluatePlan(agent, numbered, 'apply', nowMs)!.effect === 'ask';
   const plan = needsIncident ? { ...numbered, incidentId: openRequestIncident(knowledge, log, numbered) } : numbered;
   const verdict = evaluatePlan(agent, plan, 'apply', nowMs)!;
-  const chooser = chooserOf(plan);
-  if (verdict.effect === 'ask' && chooser === 'model-proposal' && agent.options.advice?.plans)
+  if (verdict.effect === 'ask' && chooserOf(plan) === 'model-proposal' && agent.options.advice?.plans)
     replaceOffers(agent, log, plan.incidentId, statement('plan-replaced', { decision: plan.decisionId }), nowMs);
   log.note(plan, verdict);
   if (verdict.effect === 'ask') {
-    const approval = requestApproval(plan, verdict, nowMs, chooser === 'model-proposal' ? null : plan.proposal!.by);
-    log.note(
-      chooser === 'mcp'
-        ? { ...approval, excludesRequester: true }
-        : withMissingApprover(withOwnUnblock(approval, plan, agent.guard.policy), agent.guard.policy),
-    );
+    log.note(approvalOfProposal(agent, plan, verdict, nowMs));
     proposals.open.add(plan.decisionId);
     agent.planner.sloLostAtPlanMs.set(plan.decisionId, agent.analysis.slo.lostMs);
   }
+  return resultOf(agent, plan, verdict, plan.decisionId);
+}
+
+function approvalOfProposal({ guard }: AgentStateForProposals, plan: Plan, verdict: Verdict, nowMs: number): Approval {
+  const chooser = chooserOf(plan);
+  const approval = requestApproval(plan, verdict, nowMs, chooser === 'model-proposal' ? null : plan.proposal!.by);
+  return chooser === 'mcp'
+    ? { ...approval, excludesRequester: true }
+    : withMissingApprover(withOwnUnblock(approval, plan, guard.policy), guard.policy);
+}
+
+/** Requests the approval of a plan that is offered again. A denial records nothing, so the operator can ask once it has ended. */
+function decideAgain(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, nowMs: number): Result {
+  const { knowledge, proposals, planner, guard } = agent;
+  const { incidentId } = unnumbered;
+  const { decisionId, by } = unnumbered.offeredAgain!;
+  const earlier = knowledge.decisions.get(decisionId)!;
+  // Someone else may have asked for it during the rehearsal.
+  const refused =
+    whyClosedToProposals(agent, incidentId, nowMs) ?? whyNotOfferedAgain(knowledge, agent.monitor.inventory, earlier);
+  if (refused !== null) return refused;
+  const plan: Plan = { ...unnumbered, decisionId: `D-${knowledge.lastDecisionNumber + 1}` };
+  const verdict = evaluatePlan(agent, plan, 'apply', nowMs)!;
+  if (verdict.effect !== 'ask') {
+    const why = statement('about', { what: verdict.rule, why: verdict.why });
+    return proposalRefusal('OFFER_DENIED', why, statement('see-moves', { incident: incidentId }));
+  }
+  const replaced = statement('plan-replaced', { decision: plan.decisionId });
+  if (chooserOf(plan) !== 'person' && chooserOf(plan) !== 'mcp') replaceOffers(agent, log, incidentId, replaced, nowMs);
+  if (plan.proposal === undefined) {
+    const planning = incidentPlanningOf(planner, incidentId);
+    dropCurrent(agent, log, planning, nowMs, replaced);
+    planning.current = plan.decisionId;
+  } else proposals.open.add(plan.decisionId);
+  const reply = proposals.keptReplies.get(incidentId);
+  if (reply?.decisionId === decisionId) proposals.keptReplies.set(incidentId, { ...reply, decisionId: plan.decisionId });
+  const approval = { ...requestApproval(plan, verdict, nowMs), ...requesterOfRepeat(earlier.approval!, by) };
+  log.note(plan, verdict, withMissingApprover(withOwnUnblock(approval, plan, guard.policy), guard.policy));
+  planner.sloLostAtPlanMs.set(plan.decisionId, agent.analysis.slo.lostMs);
   return resultOf(agent, plan, verdict, plan.decisionId);
 }
 
@@ -240,6 +277,8 @@ export function resultOf(
     .toSorted((a, b) => Number(b.effect === effect) - Number(a.effect === effect));
   const describe = (check: GuardCheck) => statement('about', { what: check.name, why: check.why });
   const denies = (check: GuardCheck) => effect === 'deny' && check.effect === 'deny';
+  const isDryRun = decisionId === null && effect === 'ask' && proposal !== undefined;
+  const lacksApprover = isDryRun && approvalOfProposal(agent, plan, verdict, verdict.atMs).lacksApprover;
   const proposed = {
     decisionId,
     incidentId: plan.incidentId === noIncident ? null : plan.incidentId,
@@ -251,6 +290,7 @@ export function resultOf(
     reasons: failed.map(describe),
     deniedBecause: failed.filter(denies).map(describe),
     ...(onlyHasToWait(agent, plan, verdict) && { mustWait: true as const }),
+    ...(lacksApprover && { lacksApprover: true as const }),
     asksBecause: failed.filter((check) => !denies(check)).map(describe),
   };
   const message = statement('proposal-verdict', { decision: decisionId, effect, rule, why });

@@ -1,4 +1,5 @@
-import type { CommandRequest, CommandResult, ProposalCommand } from '../../../model/command.ts';
+import { closedRequestOf, whyNotOfferedAgain } from './offered-again.ts';
+import type { AgentCommand, CommandRequest, CommandResult, ProposalCommand } from '../../../model/command.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { StepLog } from '../../step-log.ts';
@@ -53,6 +54,34 @@ export function runProposalCommand(
     default:
       return command satisfies never;
   }
+}
+
+/**
+ * Queues a rejected or expired plan as a new decision, which is rehearsed, checked and judged by the guard like any
+ * other. Returns null if it was queued.
+ */
+export function offerAgain(
+  agent: AgentStateForProposals,
+  { command, person, idempotencyKey }: CommandRequest & { readonly command: AgentCommand & { type: 'offer-again' } },
+  nowMs: number,
+): ProposalRefusal | null {
+  const earlier = checkRateLimit(agent, person.id, false, nowMs) ?? closedRequestOf(agent.knowledge, command.id);
+  if (isProposalRefusal(earlier)) return earlier;
+  const refused =
+    whyClosedToProposals(agent, earlier.plan.incidentId, nowMs) ??
+    whyNotOfferedAgain(agent.knowledge, agent.monitor.inventory, earlier);
+  if (refused !== null) return refused;
+  // The operator asks for it now, and no later decision would tell when it is due.
+  const { waits: _, prevents, ...kept } = earlier.plan;
+  const plan = {
+    ...kept,
+    ...(prevents && { prevents: { ...prevents, leftMs: Math.max(0, kept.atMs + prevents.leftMs - nowMs) } }),
+    // The guard must not find the earlier answer. A proposal gets its number with its verdict.
+    decisionId: 'D-0',
+    atMs: nowMs,
+    offeredAgain: { decisionId: earlier.id, by: person },
+  } as const;
+  return submitProposal(agent, { plan, dryRun: false, caller: { personId: person.id, idempotencyKey } }, nowMs);
 }
 
 function checkRateLimit(

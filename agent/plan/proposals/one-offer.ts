@@ -7,7 +7,7 @@ import { currentDecision, incidentPlanningOf } from '../planner-state.ts';
 import type { AgentStateForProposals } from './scope.ts';
 import { openProposalsOf } from './state.ts';
 
-/* While the model plans, an incident has one offer at a time. What a person has approved or proposed is never replaced. */
+/* While the model plans, an incident has one offer at a time. What a person has approved, proposed or asked for again is never replaced. */
 
 /** Ends the requests for the steps that the model has proposed earlier. */
 export function replaceModelsProposals(
@@ -18,7 +18,7 @@ export function replaceModelsProposals(
   nowMs: number,
 ): void {
   for (const { plan, approval } of openProposalsOf(proposals, knowledge, id))
-    if (chooserOf(plan) === 'model-proposal' && approval?.state === 'requested')
+    if (chooserOf(plan) === 'model-proposal' && !plan.offeredAgain && approval?.state === 'requested')
       log.note(supersedeApproval(approval, nowMs, why));
 }
 
@@ -32,8 +32,8 @@ export function replaceOffers(
 ): void {
   replaceModelsProposals(agent, log, id, why, nowMs);
   const planning = incidentPlanningOf(agent.planner, id);
-  const approval = currentDecision(agent.knowledge, planning)?.approval;
-  if (approval?.state !== 'requested') return;
+  const { approval, plan } = currentDecision(agent.knowledge, planning) ?? {};
+  if (approval?.state !== 'requested' || plan?.offeredAgain) return;
   planning.current = null;
   log.note(supersedeApproval(approval, nowMs, why));
 }

@@ -163,18 +163,18 @@ async function refusalOf(config: Config, id: DecisionId, open: string): Promise<
   const { approval, blockedBy, card } = responseBodyOrThrow(read) as DecisionView;
   // Report no error for a decision that is already approved. It only waits for the guard's checks to pass.
   if (approval?.state === 'approved') return null;
-  const rejection = approval?.state === 'rejected' && blockedBy.find(({ rule }) => rule === 'approval');
-  if (rejection) {
-    const [again, moves] = ['shell', 'propose'].map(
-      (wanted) => card?.commands.find(({ kind }) => kind === wanted)?.cli,
-    );
+  const offered = (wanted: string) => card?.commands.find(({ kind }) => kind === wanted)?.cli;
+  const again = offered('offer-again');
+  if (approval?.state === 'rejected' || (approval?.state === 'expired' && again))
     return new CliError(exitCodes.denied, {
       code: 'APPROVAL_REFUSED',
-      message: t`the repair no longer waits for an answer, because it was ${rejection.why}`,
+      message:
+        approval.state === 'expired'
+          ? t`the repair no longer waits for an answer, because its request has expired`
+          : t`the repair no longer waits for an answer, because it was ${approval.why}`,
       where: id,
-      hint: again ? t`to offer it again: ${again}` : t`next: ${moves ?? `homeostat why ${id}`}`,
+      hint: again ? t`to offer it again: ${again}` : t`next: ${offered('propose') ?? `homeostat why ${id}`}`,
     });
-  }
   const problems = blockedBy.map(({ rule, why, freedBy }) => ({
     code: 'APPROVAL_REFUSED',
     message: t`denied by rule ${rule}: ${why}`,

@@ -45,6 +45,14 @@ export const controlCommands: readonly CliCommandEntry[] = [
     load: async () => (await import('./answer.ts')).rejectCommand,
   },
   {
+    name: 'reoffer',
+    args: '<id>',
+    summary: phrase('Offer a rejected or expired repair again, for approval'),
+    options: [],
+    example: 'homeostat reoffer INC-0042',
+    load: async () => (await import('../plan/plan.ts')).reofferCommand,
+  },
+  {
     name: 'ack',
     args: '<incident>',
     summary: phrase('Acknowledge an incident and stop its escalation'),

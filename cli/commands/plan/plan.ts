@@ -16,7 +16,7 @@ import {
 } from '../../../views/proposal-steps.ts';
 import { loadConfig } from '../../config-file.ts';
 import { getFromDaemon, noDaemonError, postToDaemonAndWait, responseBodyOrThrow } from '../../daemon-client.ts';
-import { parseIncidentIdArgument } from '../../ids.ts';
+import { parseIncidentIdArgument, parsePlanIdArgument } from '../../ids.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { tableTextWithSelectedColumns } from '../../table.ts';
 
@@ -27,6 +27,12 @@ export async function listCandidateActionsCommand(io: CliIo, args: readonly stri
     [listing.message ?? [], candidateActionsText(io, id, listing.moves)].flat().join('\n'),
   );
   return exitCodes.done;
+}
+
+/** `homeostat reoffer`. Exit code 6, because the repair then waits for approval. */
+export async function reofferCommand(io: CliIo, args: readonly string[]): Promise<number> {
+  const path = `/v1/decisions/${parsePlanIdArgument(args[0]!)}/offer-again`;
+  return printProposal(io, null, (await postToDaemonAndWait(loadConfig(io), path, {})) as ProposalResponse, '');
 }
 
 /** `homeostat plan propose`. Exit code 5 if the guard denies the plan, 6 while it waits for approval. */
@@ -141,10 +147,10 @@ export async function printProposal(
 
 async function nextCommand(
   io: CliIo,
-  { decisionId, approver }: ProposalResponse,
+  { decisionId, approver, lacksApprover }: ProposalResponse,
   afterDryRun: string,
 ): Promise<string> {
-  if (decisionId === null) return afterDryRun;
+  if (decisionId === null) return lacksApprover ? t`set approval.ownRequest: true in the policy` : afterDryRun;
   if (approver === null) return `homeostat why ${decisionId}`;
   // The card's command names the hash, which binds the approval to the plan that was just shown.
   const read = await getFromDaemon(loadConfig(io), `/v1/decisions/${decisionId}`);

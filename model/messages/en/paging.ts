@@ -43,6 +43,7 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
 export function unblockCommand(code: ReasonCode, incident: string | null, target: string | null): string | null {
   if (code === 'GUARD_HELD') return target && `homeostat resume ${shellQuote(target)}`;
   if (code === 'GUARD_BREAKER') return target && `homeostat breaker reset ${shellQuote(target)} --why "repaired"`;
+  if (code === 'APPROVAL_EXPIRED') return incident && `homeostat reoffer ${incident}`;
   if (code === 'RECOVERY_PENDING') return incident && `homeostat incident accept ${incident} --why "the new normal"`;
   return code === 'PLAN_NONE' || !(code in unblockHints) ? incident && `homeostat plan moves ${incident}` : null;
 }
