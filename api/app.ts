@@ -44,7 +44,7 @@ export function createApiApp(
   tokens: () => TokenReadResult,
   webUi: WebUiRouteFactory,
 ): Hono<ApiAccessEnv> {
-  const sessions = new WebSessions(parts.config.api, parts.clock, tokens);
+  const sessions = new WebSessions(parts.config, parts.clock, tokens);
   const handlers: ApiHandlers<EndpointName> = {
     ...readOnlyApiHandlers(parts),
     ...entityHandlers(parts),

@@ -1,3 +1,5 @@
+import { readSessionFile, writeSessionFile } from './session-file.ts';
+import { stateFiles } from '../config/state-files.ts';
 import { hash, randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
 import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
@@ -19,6 +21,8 @@ interface Grant {
   readonly holder: CallerLookup;
   readonly untilMs: number;
   readonly proofDigest?: string;
+  /** Set if a token signed in. Single sign-on needs no file, because the provider renews its sessions. */
+  readonly tokenDigest?: string | undefined;
 }
 
 const ticketMs = 120_000;
@@ -45,10 +49,15 @@ export class WebSessions {
   readonly #sessions = new Map<string, Grant>();
   readonly #tickets = new Map<string, Grant>();
 
-  constructor(api: Config['api'], clock: Clock, tokens: () => TokenReadResult) {
+  readonly #file: string;
+
+  constructor({ api, stateDir }: Pick<Config, 'api' | 'stateDir'>, clock: Clock, tokens: () => TokenReadResult) {
     this.#api = api;
     this.#clock = clock;
     this.#tokens = tokens;
+    this.#file = stateFiles(stateDir).sessions;
+    for (const { idDigest, ...grant } of readSessionFile(this.#file))
+      this.#sessions.set(idDigest, { ...grant, holder: this.#holderOf(grant.tokenDigest) });
   }
 
   /**
@@ -56,8 +65,8 @@ export class WebSessions {
    * the browser history.
    */
   ticketFor(context: Context): string {
-    const holder = this.#holderOf(bearerTokenOf(context) ?? '');
-    return this.#store(this.#tickets, this.#grantFor(holder, ticketMs));
+    const tokenDigest = digest(bearerTokenOf(context) ?? '');
+    return this.#store(this.#tickets, { ...this.#grantFor(this.#holderOf(tokenDigest), ticketMs), tokenDigest });
   }
 
   /**
@@ -67,25 +76,27 @@ export class WebSessions {
   openBySecret(context: Context, secret: string): string {
     const ticket = this.#find(this.#tickets, secret);
     this.#tickets.delete(digest(secret));
-    return this.open(context, ticket?.holder ?? this.#holderOf(secret), tokenSessionMs);
+    const tokenDigest = ticket?.tokenDigest ?? digest(secret);
+    return this.open(context, this.#holderOf(tokenDigest), tokenSessionMs, tokenDigest);
   }
 
   /**
    * Starts a session and sets its cookie.
    * @returns the session's CSRF token
    */
-  open(context: Context, holder: CallerLookup, forMs: number): string {
+  open(context: Context, holder: CallerLookup, forMs: number, tokenDigest?: string): string {
     const proof = newSecret();
-    const id = this.#store(this.#sessions, { ...this.#grantFor(holder, forMs), proofDigest: digest(proof) });
+    const id = this.#store(this.#sessions, { ...this.#grantFor(holder, forMs), proofDigest: digest(proof), tokenDigest });
     const { name, options } = this.cookie(context, 'session');
     this.#sessions.delete(digest(getCookie(context, name)));
+    this.#save();
     setCookie(context, name, id, options);
     return proof;
   }
 
   close(context: Context): void {
     const { name, options } = this.cookie(context, 'session');
-    this.#sessions.delete(digest(deleteCookie(context, name, options)));
+    if (this.#sessions.delete(digest(deleteCookie(context, name, options)))) this.#save();
   }
 
   /**
@@ -117,8 +128,19 @@ export class WebSessions {
     return { name: `${secure ? '__Host-' : ''}homeostat-${purpose}${port}`, options };
   }
 
-  #holderOf(secret: string): CallerLookup {
-    return () => callerOfToken(this.#tokens(), secret);
+  #holderOf(tokenDigest: string): CallerLookup {
+    return () => {
+      const known = this.#tokens();
+      const token = known.ok ? known.tokens.find(({ secret }) => digest(secret) === tokenDigest) : undefined;
+      return token ? callerOfToken(known, token.secret) : null;
+    };
+  }
+
+  #save(): void {
+    const saved = [...this.#sessions].flatMap(([idDigest, { personId, untilMs, proofDigest, tokenDigest }]) =>
+      proofDigest && tokenDigest ? { idDigest, proofDigest, tokenDigest, personId, untilMs } : [],
+    );
+    writeSessionFile(this.#file, saved);
   }
 
   #grantFor(holder: CallerLookup, forMs: number): Grant {

@@ -43,6 +43,8 @@ export function stateFiles(stateDir: string) {
     /** A copy of the last valid `commands.yaml`, which stays in force while that file is broken. */
     lastGoodCommands: join(stateDir, 'last-good-commands.yaml'),
     tokens: join(stateDir, 'tokens.json'),
+    /** Hashes by which the web UI's sessions with a token outlast a restart. */
+    sessions: join(stateDir, 'sessions.json'),
     mcpToken: join(stateDir, 'mcp-token'),
     address: join(stateDir, 'api-address'),
     /**

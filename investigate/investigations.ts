@@ -1,3 +1,4 @@
+import { inTimeZone, timeZone } from '../model/text.ts';
 import { recallSince } from '../agent/knowledge/recall.ts';
 import type { LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
 import type { IncidentId } from '../model/entity.ts';
@@ -144,12 +145,13 @@ export class Investigations implements Investigator {
     reader: ReadAccess,
     by: InvestigationToolCall['by'] = 'person',
     outputLanguage = currentDisplayLanguage(),
+    zone = timeZone(),
   ): Promise<InvestigationToolCall> {
     const { investigate = false } = this.#options.consultant?.access ?? {};
     const isDetailed = by === 'person' || (by === 'model' && investigate !== false);
     const mayInspect =
       investigate === 'always' ? reader.mayInspect !== false : by === 'person' && reader.mayInspect === true;
-    const caller = { reader: { ...reader, mayInspect }, by, language: outputLanguage, isDetailed };
+    const caller = { reader: { ...reader, mayInspect }, by, language: outputLanguage, zone, isDetailed };
     return callTool({ ...this.#options, agent: this.#agentApi }, call, caller);
   }
 
@@ -181,6 +183,8 @@ export class Investigations implements Investigator {
     asked: AskRequest,
     onProgress: (progress: InvestigationProgress) => void,
   ): Promise<InvestigationAnswer> {
+    // Like the language, the asker's time zone does not last across an `await`.
+    const zone = timeZone();
     const context = withNamedHistory(contextReadBy(asked.reader, this.#agentApi.queryContext()), asked.text);
     const conversation = `${asked.reader.id} ${asked.place}`;
     const earlier = asked.follows ? this.store.conversation(conversation).filter((turn) => turn !== null) : [];
@@ -194,7 +198,7 @@ export class Investigations implements Investigator {
     const isPlainLookup = focus.wants !== null && (sendsDetails || !this.#options.consultant);
     const look = async (call: ToolCall, by: InvestigationToolCall['by'] = 'model') => {
       const startMs = this.#agentApi.queryContext().nowMs;
-      const found = { ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language)), by };
+      const found = { ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language, zone)), by };
       looks.push({ ...found, startMs, endMs: this.#agentApi.queryContext().nowMs });
       if (found.problem === null && (direct === null || consultant !== null))
         onProgress({
@@ -207,9 +211,10 @@ export class Investigations implements Investigator {
       return found;
     };
     for (const call of plannedToolCalls(context, focus)) await look(call, 'rules');
-    const ruled = ruleBasedAnswer(context, focus, looks);
+    const ruled = inTimeZone(zone, () => ruleBasedAnswer(context, focus, looks));
     const modelLeads = rulesLackAnswer(ruled, direct, focus);
-    const present = presentStateOf({ slots, focus, ruled, direct, looks }, context, this.#agentApi.live?.() ?? null);
+    const live = this.#agentApi.live?.() ?? null;
+    const present = inTimeZone(zone, () => presentStateOf({ slots, focus, ruled, direct, looks }, context, live));
 
     const { number, allowed } = this.#reserveBudget(consultant, conversation, context.nowMs);
     const interim = withPresentState(interimAnswer(ruled, direct, modelLeads), present);

@@ -1,3 +1,4 @@
+import { inTimeZone, timeZone } from '../model/text.ts';
 import { aborted } from 'node:util';
 import type { DirectReply } from '../model/investigation/investigation.ts';
 import { type DisplayLanguage, inLanguage, t } from '../model/messages/language.ts';
@@ -28,7 +29,8 @@ export async function simulatedDirectReply(
     if (!results.has(key) && !signal.aborted) running.push(whatIf(question).then((result) => results.set(key, result)));
     return results.get(key) ?? { ok: false, why: t`the simulation did not finish; run homeostat chaos risks` };
   };
-  const reply = () => inLanguage(language, () => directReply(slots, context, { ...live, simulated }));
+  const zone = timeZone();
+  const reply = () => inLanguage(language, () => inTimeZone(zone, () => directReply(slots, context, { ...live, simulated })));
   const first = reply();
   if (running.length === 0) return first;
   await Promise.race([Promise.all(running), aborted(signal, running)]);

@@ -1,9 +1,10 @@
+import { unsilenceMs } from '../model/command.ts';
 import { noIncident } from '../model/entity.ts';
 import { t, term, translated } from '../model/messages/language.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { reasonCodes } from '../model/plans/reason-codes.ts';
-import type { AgentRecord, JournalRow } from '../model/record.ts';
+import type { AgentRecord, ControlRecord, JournalRow } from '../model/record.ts';
 import { countedText, entityDisplayName, formatAction } from '../model/text.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import { notificationDeliveryText, notificationKindName } from './notifications.ts';
@@ -132,7 +133,7 @@ function auditFieldsOf(record: AgentRecord): AuditFields {
     case 'control':
       return {
         id: record.decisionId ?? record.incidentId,
-        what: term(record.event),
+        what: endsSilence(record) ? t`silence ended` : term(record.event),
         target: record.entity === null ? null : entityDisplayName(record.entity),
         who: record.person?.id ?? 'agent',
         result: renderStatement(record.why),
@@ -149,6 +150,9 @@ function auditFieldsOf(record: AgentRecord): AuditFields {
       return analysisAuditFields(record);
   }
 }
+
+const endsSilence = ({ event, atMs, untilMs }: ControlRecord): boolean =>
+  event === 'silenced' && untilMs !== null && untilMs - atMs <= unsilenceMs;
 
 function analysisAuditFields(record: Exclude<AgentRecord, DecisionRecord>): AuditFields {
   switch (record.type) {

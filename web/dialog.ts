@@ -2,7 +2,7 @@ import { t } from '../model/messages/language.ts';
 import { durationText } from '../model/text.ts';
 import { type Html, html } from '../views/html/html.ts';
 
-interface Dialog {
+export interface Dialog {
   /**
    * Identifies the exact action being confirmed. An open dialog closes if a refresh shows that this action is no longer
    * offered.

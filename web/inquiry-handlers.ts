@@ -1,3 +1,6 @@
+import { inTimeZone } from '../model/text.ts';
+import { agentReadBy } from '../views/query/reported-values.ts';
+import { html } from '../views/html/html.ts';
 import type { Context } from 'hono';
 import { z } from 'zod';
 import type { ApiAccessEnv } from '../api/access.ts';
@@ -14,28 +17,32 @@ import { answerHtml, logsHtml } from './screens/inquiry.ts';
 import { typedCommandReply } from './screens/typed-command.ts';
 
 const inquiriesMax = 8;
-const askBody = apiEndpoints.ask.body.pick({ text: true }).extend({ follows: z.literal('on').optional() });
+const askBody = z.strictObject({ text: apiEndpoints.ask.body.shape.text.or(z.string().trim().length(0)), follows: z.literal('on').optional() });
 const logsBody = apiEndpoints.logs.query.extend({ filter: z.string().max(200).default('') });
 
 /** Answers the forms of `ask` and of the logs with markup. */
 export function inquiryHandlers(agent: AgentApi) {
   const running = new ConcurrencyLimiter(phrase('questions'), inquiriesMax);
   return {
-    async ask(context: Context<ApiAccessEnv>, language: DisplayLanguage): Promise<Response> {
+    async ask(context: Context<ApiAccessEnv>, language: DisplayLanguage, zone: string): Promise<Response> {
       const { text, follows } = validateBody(askBody, await readJsonBody(context.req.raw, commandBodyBytesMax));
-      const reply = inLanguage(language, () => typedCommandReply(agent, text));
-      if (reply !== null) return context.json(reply);
+      const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
+      if (text === '')
+        return context.json({ result: localized(() => html`<p class="warning">${t`Type a question or a command.`}</p>`).markup });
       const caller = context.get('caller')!;
+      const [reader, mayUse] = [readerOf(agent, caller), commandFilterOf(agent, caller)];
+      const reply = localized(() => typedCommandReply({ ...agentReadBy(reader, agent), mayUse }, text));
+      if (reply !== null) return context.json(reply);
       const request = {
         text,
-        reader: readerOf(agent, caller),
-        mayUse: commandFilterOf(agent, caller),
+        reader,
+        mayUse,
         place: 'page',
         follows: follows === 'on',
         signal: context.req.raw.signal,
       };
       const release = running.acquire(caller);
-      const answer = await inLanguage(language, () => agent.investigator.ask(request)).finally(release);
+      const answer = await localized(() => agent.investigator.ask(request)).finally(release);
       return context.json({ result: answerHtml(answer).markup });
     },
     async logs(context: Context<ApiAccessEnv>, language: DisplayLanguage): Promise<Response> {

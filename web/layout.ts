@@ -106,7 +106,7 @@ function documentOf(title: string, body: Html, isNeeded = false): string {
 <script type="module" src="/page/main.js"></script></head>
 <body><p id="lost" role="alert" hidden>${t`The agent is not responding. This view is out of date.`}</p>
 <div id="live">${body}</div><dialog aria-labelledby="asks"></dialog>
-<p id="notice" role="status" data-ended="${t`This request was already closed or has changed. Review it again.`}" data-unsure="${t`No response from the agent. It is safe to retry.`}"></p></body></html>`
+<p id="notice" role="status" data-ended="${t`This request was already closed or has changed. Review it again.`}" data-signed-out="${t`Your session has ended. Sign in again to act.`}" data-unsure="${t`No response from the agent. It is safe to retry.`}"></p></body></html>`
     .markup;
 }
 

@@ -1,3 +1,4 @@
+import { except } from 'hono/combine';
 import { type Context, Hono, type MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
 import { z } from 'zod';
@@ -104,7 +105,7 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
   const inquiries = inquiryHandlers(parts.agent);
   for (const name of ['ask', 'logs'] as const)
     app.post(`/page/${name}`, guarded, apiAccessMiddleware(rules, apiEndpoints[name].scope), (context) =>
-      inquiries[name](context, requestLanguage(context)),
+      inquiries[name](context, requestLanguage(context), zoneOf(context)),
     );
   const [proposals, mayRehearse] = [
     new WebProposalHandlers(parts),
@@ -139,6 +140,7 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
       return context.html(inLanguage(requestLanguage(context), () => signInCompleteDocument(arrived)));
     });
   }
+  app.get('*', except(isForProgram, guarded, mayRead, (context) => serve(noScreen, context)));
   return app.onError((error, context) => {
     if (!(error instanceof HttpProblem) || context.req.method !== 'GET') throw error;
     return context.html(
@@ -147,6 +149,12 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
     );
   });
 }
+
+const noScreen: WebScreen = () => null;
+
+/** An unknown address gets a screen in a browser, and the API's problem document elsewhere. */
+const isForProgram = ({ req }: Context): boolean =>
+  !req.header('accept')?.includes('text/html') || /^\/(v1|mcp)(\/|$)/.test(req.path);
 
 function screenServer(parts: ApiDependencies, sessions: WebSessions) {
   const shown = createRenderCache<ReturnType<typeof renderScreen>>(parts);

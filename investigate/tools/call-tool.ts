@@ -1,3 +1,4 @@
+import { inTimeZone } from '../../model/text.ts';
 import type { LogStoreConfig } from '../../config/log-store.ts';
 import type { Inspection } from '../../model/investigation/inspection.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
@@ -39,6 +40,8 @@ interface ToolCaller extends Pick<ToolScope, 'isDetailed'> {
   readonly reader: ReadAccess;
   readonly by: InvestigationToolCall['by'];
   readonly language: DisplayLanguage;
+  /** The time zone of the times in the result; UTC if absent. */
+  readonly zone?: string;
 }
 
 const nothingFetched: PrefetchedText = { engineResults: [], runbooks: [] };
@@ -49,13 +52,14 @@ const withInspected = (inspected: Inspection<ToolFact> | string) =>
 export async function callTool(
   sources: ToolSources,
   call: ToolCall,
-  { reader, by, language, isDetailed }: ToolCaller,
+  { reader, by, language, zone = 'UTC', isDetailed }: ToolCaller,
 ): Promise<InvestigationToolCall> {
-  const scope = inLanguage(language, () =>
+  const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
+  const scope = localized(() =>
     resolveToolScope(contextReadBy(reader, sources.agent.queryContext()), reader, call, isDetailed, sources.aids),
   );
   const resultFrom = (fetched: PrefetchedText | string) =>
-    inLanguage(language, () =>
+    localized(() =>
       typeof fetched === 'string'
         ? runInvestigatorTool(by, call, fetched, nothingFetched)
         : runInvestigatorTool(by, call, scope, fetched),

@@ -83,10 +83,11 @@ function rowsOf(
 /** No regular expressions: any reader could stall the control loop with one. */
 function matches(sources: EntitySources, row: EntityRow, term: string): boolean {
   if (term.startsWith('!')) return term === '!' || !matches(sources, row, term.slice(1));
+  const members = row.entity?.kind === 'workload' ? instancesUnder(sources, row.entity).map(({ id }) => id) : [];
   const text = [row.name, row.state, row.stateText, row.version, row.nodeId].join(' ').toLowerCase();
   const hasLabel = (wanted: string) =>
     Object.entries(labelsOf(sources, row.entity)).some((pair) => pair.join('=').toLowerCase() === wanted);
-  return term.split('|').some((one) => one !== '' && (one.includes('=') ? hasLabel(one) : text.includes(one)));
+  return term.split('|').some((one) => one !== '' && (one.includes('=') ? hasLabel(one) : text.includes(one) || members.some((id) => id.toLowerCase() === one)));
 }
 
 function rowOrder(sort: EntitySortKey, reverse: boolean): (a: EntityRow, b: EntityRow) => number {

@@ -9,6 +9,7 @@ const dialog = /** @type {HTMLDialogElement} */ (requireElement('dialog'));
 const notice = requireElement('#notice');
 let noticeTimer = 0;
 let isSending = false;
+let wasSignedIn = false;
 /** Reused until the daemon has responded, so that a retry does not run a command twice. */
 let idempotencyKey = newIdempotencyKey();
 
@@ -111,6 +112,7 @@ async function inquire(form) {
   if (document.getElementById('sign-in')) return openDialog();
   if (form.ariaBusy) return;
   form.ariaBusy = 'true';
+  const question = new FormData(form).get('text');
   // A simulation takes a while, and the last answer would read as the answer to this question.
   if (form.id === 'ask') requireElement('#result').textContent = form.dataset.waits ?? '';
   const {
@@ -124,6 +126,16 @@ async function inquire(form) {
   requireElement('[role=alert]', form).textContent = error;
   requireElement('#result').innerHTML = result;
   if (markup !== undefined) showDialog(form.id, templateOf(markup));
+  else if (form.id === 'ask') history.replaceState({ question, result, proof: localStorage.proof }, '');
+}
+
+/** An answer is in no URL, so it is kept with the history entry, for the session that asked. */
+function restoreAnswer() {
+  const { question, result, proof } = history.state ?? {};
+  const field = document.querySelector('#ask [name=text]');
+  if (!(field instanceof HTMLInputElement) || result === undefined || proof !== localStorage.proof) return;
+  field.value = question;
+  requireElement('#result').innerHTML = result;
 }
 
 const templateOf = (innerHTML = '') => Object.assign(document.createElement('template'), { innerHTML });
@@ -134,6 +146,10 @@ const isScreen = () => !location.pathname.startsWith('/page/');
 function afterRefresh() {
   if (document.querySelector('forecast-chart')) import('./chart.js');
   if (document.getElementById('sign-in')) document.getElementById('result')?.replaceChildren();
+  const isSignedIn = !document.querySelector('#sign-in, #door');
+  // Signing out empties the proof.
+  if (wasSignedIn && !isSignedIn && localStorage.proof) showNotice(notice.dataset.signedOut);
+  wasSignedIn = isSignedIn;
   const logs = document.querySelector('#logs:not([data-read], :has([value=""]))');
   if (logs instanceof HTMLFormElement && !document.getElementById('sign-in')) {
     logs.dataset.read = '';
@@ -164,6 +180,15 @@ async function redeemTicket() {
   if (secret === null) return;
   history.replaceState(null, '', location.pathname + location.search);
   showNotice(await send('/page/session', { secret }));
+}
+
+/** On a phone the map scrolls sideways, so it opens with its fault in the middle. */
+function showFaultyBox() {
+  const box = document.querySelector('.graph rect.sick');
+  const frame = box?.closest('.scroll');
+  if (!box || !frame) return;
+  const [inner, outer] = [box.getBoundingClientRect(), frame.getBoundingClientRect()];
+  frame.scrollLeft += (inner.left + inner.right - outer.left - outer.right) / 2;
 }
 
 function setTimeZone(useLocalZone = false) {
@@ -233,5 +258,7 @@ if (signInRedirect instanceof HTMLAnchorElement) {
   document.addEventListener('refreshed', afterRefresh);
   document.addEventListener('visibilitychange', () => document.hidden || refresh());
   addEventListener('hashchange', redeemTicket);
+  restoreAnswer();
+  showFaultyBox();
   redeemTicket().then(afterRefresh).finally(scheduleRefresh);
 }

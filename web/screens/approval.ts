@@ -5,7 +5,7 @@ import { approvalSubjectId, confirmationPattern } from '../../views/approval-con
 import { type Html, html } from '../../views/html/html.ts';
 import { writtenHtml } from '../../views/html/written-text.ts';
 import { rolloutTimeText } from '../../views/rollout-text.ts';
-import { dialogButton, reasonInputHtml } from '../dialog.ts';
+import { type Dialog, reasonInputHtml } from '../dialog.ts';
 import { situationChartHtml } from './charts.ts';
 import { listHtml } from './screen.ts';
 
@@ -48,16 +48,17 @@ function rowsHtml({ diff }: ApprovalCard, rows: readonly CardRow[], change: Html
   return html`<dl class="facts">${items}</dl>`;
 }
 
-export function answerButtons(card: ApprovalCard, change: Html | null, key: (letter: string) => string): Html[] {
+/** The dialogs that approve and reject a plan, as far as its card offers them. */
+export function answerDialogs(card: ApprovalCard, change: Html | null, key = (_letter: string) => ''): Dialog[] {
   const { id, incidentId, title, rows, commands } = card;
   const subject = approvalSubjectId(incidentId, id);
   // A log line or a model's sentence could talk an approver round, so neither stands beside the button.
   const binding = rows.filter((row) => !['impact', 'why', 'log', 'earlier', 'expect', 'waiting'].includes(row.key));
-  const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="${confirmationPattern(subject)}" autocapitalize="characters" autocomplete="off"></label>`;
+  const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="\\s*${confirmationPattern(subject)}\\s*" autocapitalize="characters" autocomplete="off"></label>`;
   return commands.flatMap(({ kind, label, planHash }) => {
     if (planHash === undefined) return [];
     const approves = kind === 'approve';
-    return dialogButton({
+    return ({
       id: `${kind}-${id}-${planHash}`,
       label,
       key: key(approves ? 'A' : 'R'),

@@ -29,9 +29,11 @@ export function auditScreen({ agent, query, about }: WebScreenProps): Html | nul
     from = Math.max(1, to - batchRows);
     const batch = Iterator.from(agent.rows(from))
       .take(to - from)
-      .filter(({ seq }) => seq < to);
-    const wanted = auditRows(batch, { sinceMs: 0, all }).filter(({ id, who, what, target, result }) =>
-      matchesSearch([id, who, what, target, result].join(' '), about),
+      .filter(({ seq }) => seq < to)
+      .toArray();
+    const incidentIds = new Map(batch.map(({ seq, record }) => [seq, 'incidentId' in record ? record.incidentId : null]));
+    const wanted = auditRows(batch, { sinceMs: 0, all }).filter(({ seq, id, who, what, target, result }) =>
+      matchesSearch([id, incidentIds.get(seq), who, what, target, result].join(' '), about),
     );
     found.push(...wanted.reverse());
   }

@@ -1,3 +1,4 @@
+import { muteView } from '../../views/notifications.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -10,7 +11,7 @@ import { writtenHtml } from '../../views/html/written-text.ts';
 import { incidentPages } from '../../views/sent-pages.ts';
 import type { NextStep, OfferedCommand, StepBlock } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml, shortcutKeyHtml } from '../dialog.ts';
-import { answerButtons, approvalDetails } from './approval.ts';
+import { answerDialogs, approvalDetails } from './approval.ts';
 import { rolloutPlanHtml } from './rollout.ts';
 import type { WebScreenProps } from './screen.ts';
 
@@ -31,7 +32,7 @@ export function stepCards(props: WebScreenProps, steps: readonly NextStep[]): Ht
       : null;
     const evidence = html`<a href="/stories/${incidentId}" aria-keyshortcuts="${key('E')}">${t`Show me the evidence`}${shortcutKeyHtml(key('E'))}</a>`;
     const buttons = [
-      ...(card ? answerButtons(card, change, key) : []),
+      ...(card ? answerDialogs(card, change, key).map(dialogButton) : []),
       ...step.commands.map((one) => commandHtml(step, one)),
       state === 'acting' ? stopButton(id) : null,
       ...(isLeading ? [ownButton(incidentId, key('O')), props.about === incidentId ? null : evidence] : []),
@@ -101,6 +102,18 @@ const ownerText = (name: string): string =>
   name.startsWith('token:')
     ? t`Acknowledged with the API token "${name.slice('token:'.length)}".`
     : t`${name} is on it.`;
+
+/** Says that an incident is muted, since its quiet could be taken for recovery. */
+export function muteHtml({ knowledge, nowMs }: WebScreenProps, id: IncidentId): Html | null {
+  const incident = knowledge.incidents.get(id);
+  const mute = incident && muteView(knowledge, incident, nowMs);
+  if (!mute) return null;
+  const until = formatTimeOfDay(mute.untilMs);
+  const text = mute.repairs
+    ? t`${id} is muted until ${until}: no pages and no repairs.`
+    : t`${id} is muted until ${until}: no pages, but repairs go on.`;
+  return html`<p class="warning"><a href="/stories/${id}#open-resume-${id}">${text}</a></p>`;
+}
 
 export function ownButton(id: IncidentId, key: string): Html {
   return dialogButton({

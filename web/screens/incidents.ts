@@ -1,3 +1,4 @@
+import { incidentStartMs } from '../../views/agent-api.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
@@ -22,7 +23,7 @@ import { incidentTitle } from '../../views/situation/titles.ts';
 import type { NextStep } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { briefLinkHtml } from './brief.ts';
-import { ownButton, ownerHtml, stepCards } from './cards.ts';
+import { muteHtml, ownButton, ownerHtml, stepCards } from './cards.ts';
 import { suspectChangesSection } from './changes.ts';
 import { muteButtons } from './paging.ts';
 import {
@@ -32,6 +33,7 @@ import {
   incidentLink,
   listHtml,
   matchesSearch,
+  noMatchHtml,
   omittedCountHtml,
   searchField,
   sectionHtml,
@@ -47,7 +49,12 @@ export function incidentListScreen({ knowledge: recent, about }: WebScreenProps)
     (a, b) => b.openedAtMs - a.openedAtMs,
   );
   if (all.length === 0) return headlineHtml(t`Nothing went wrong.`);
-  const found = all.filter(({ id, entity }) => matchesSearch(`${id} ${entityKey(entity)}`, about));
+  // The title of an old incident is only in the journal, and a search must not read all of that.
+  const titled = recallAll(recent, about === '' ? [] : all.slice(0, incidentsMax).map(({ id }) => id));
+  const found = all.filter(({ id, entity }) => {
+    const incident = about === '' ? undefined : titled.incidents.get(id);
+    return matchesSearch(`${id} ${entityKey(entity)} ${incident ? incidentTitle(titled, incident) : ''}`, about);
+  });
   const shown = found.slice(0, incidentsMax).map(({ id }) => id);
   const knowledge = recallAll(recent, shown);
   const row = (one: Incident) => {
@@ -56,7 +63,7 @@ export function incidentListScreen({ knowledge: recent, about }: WebScreenProps)
         ? ['other', t`unresolved`]
         : [
             'held',
-            appendIncidentResolution(t`resolved after ${coarseDurationText(one.resolvedAtMs - one.openedAtMs)}`, one),
+            appendIncidentResolution(t`resolved after ${coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one))}`, one),
           ];
     return html`<span><time>${formatTimeOfDay(one.openedAtMs).slice(0, 5)}</time> ${incidentLink(knowledge, one)} <small>${one.id}</small></span><span class="state ${tone}">${end}</span>`;
   };
@@ -65,7 +72,7 @@ export function incidentListScreen({ knowledge: recent, about }: WebScreenProps)
     ({ openedAtMs }) => dateText(openedAtMs),
   );
   const open = all.filter(({ resolvedAtMs }) => resolvedAtMs === null).length;
-  return html`${headlineHtml(t`${countedText(all.length, 'incident')} so far.`, open === 0 ? t`No incident is open.` : t`${open} still open.`)}${searchField(about)}
+  return html`${headlineHtml(t`${countedText(all.length, 'incident')} so far.`, open === 0 ? t`No incident is open.` : t`${open} still open.`)}${searchField(about)}${noMatchHtml(about, found.length)}
 ${[...days].map(([day, incidents]) => sectionHtml(day, listHtml(incidents.map(row), 'rows'))!)}${omittedCountHtml(found, incidentsMax)}`;
 }
 
@@ -101,7 +108,7 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
   return html`${lead}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
-${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
+${isOpen ? sectionHtml(t`Intervene`, html`${muteHtml(props, incident.id)}<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;
 }
 

@@ -14,6 +14,7 @@ import {
   headlineHtml,
   listHtml,
   matchesSearch,
+  noMatchHtml,
   omittedCountHtml,
   searchField,
   sectionHtml,
@@ -57,7 +58,7 @@ export function mapScreen({ agent, knowledge, status, situation, about, query }:
     ? html`<a href="/map">${t`Hide monitoring`}</a>`
     : html`<a href="/map?monitoring=show">${t`Show monitoring (${all.length - parts.length})`}</a>`;
   return html`${names.length === 0 ? headlineHtml(t`No component shows a fault.`) : headlineHtml(t`Something is wrong in ${someNames(names)}.`)}
-<p class="lead">${t`Choose a component to see what stops if it stops.`} ${monitoring.size > 0 && about === '' ? toggle : null}</p>${searchField(about)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
+<p class="lead">${t`Choose a component to see what stops if it stops.`} ${monitoring.size > 0 && about === '' ? toggle : null}</p>${searchField(about)}${noMatchHtml(about, found.length + chosen.length)}${chosen.map((entity) => stopImpactSection(inventory, entity))}
 ${dependenciesHtml(agent, parts, dependenciesOf(inventory), about === '' ? null : found)}
 ${sectionHtml(t`Unhealthy components`, partRows(failing))}
 ${sectionHtml(t`Components without a fault`, healthy.length <= chipsMax ? partRows(healthy) : foldedByNamespace(healthy))}`;

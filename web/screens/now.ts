@@ -1,3 +1,5 @@
+import { incidentStartMs } from '../../views/agent-api.ts';
+import { muteHtml } from './cards.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';
@@ -61,9 +63,10 @@ export function webHomeScreen(props: WebScreenProps): Html {
   const unlisted = { ...status, applications: status.applications?.filter(({ name }) => !isListed(name)) ?? [] };
   const gaps = [unmeasuredText(unlisted), missingSliText(status)].flatMap((text) => (text ? html`<p>${text}</p>` : []));
   const work = workloads.length + gaps.length === 0 ? null : html`${workloadsHtml(workloads)}${gaps}`;
+  const muted = [...new Set(situation.causes.flatMap(({ incidentIds }) => incidentIds))].flatMap((id) => muteHtml(props, id) ?? []);
   const warn = (text: string) => html`<p class="warning">${text}</p>`;
   return html`${summaryHeadline(props, warnings.length + notes.length > 0 || workloads.some(({ health }) => health !== 'ok'))}
-${warnings.map(warn)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
+${warnings.map(warn)}${muted.slice(0, rowsMax)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
 <div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [nothingBreaksText(status.predictionHorizonMs)] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
 ${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, nowMs)}</div></div>`;
@@ -108,7 +111,7 @@ function lastDay({ knowledge, nowMs }: WebScreenProps): Html {
       what: incidentLink(knowledge, one),
       spans: [[Math.max(fromMs, one.openedAtMs), one.resolvedAtMs ?? nowMs]],
       tone: one.resolvedAtMs === null ? 'other' : 'held',
-      duration: one.resolvedAtMs === null ? t`unresolved` : coarseDurationText(one.resolvedAtMs - one.openedAtMs),
+      duration: one.resolvedAtMs === null ? t`unresolved` : coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one)),
     }),
   );
   return html`${timelineChart(rows, fromMs, nowMs)}${omittedCountHtml(all, rowsMax)}`;

@@ -25,9 +25,10 @@ export function proposeScreen(props: WebScreenProps, listed: CommandResult): Htm
   const waiting = props.situation.steps.filter(({ incidentId, state }) => incidentId === id && state === 'approval');
   const candidates = (listed.ok && listed.moves) || [];
   const allowed = candidates.filter(({ effect }) => effect !== 'deny');
+  const hasModel = props.agent.investigator.modelUsage(props.nowMs) !== null;
   const why = listed.ok ? t`no action can be proposed for ${id}` : listed.message;
   return html`${headlineHtml(t`Propose a plan for ${id}`)}<p class="lead">${incidentLink(props.knowledge, incident)}</p>
-${allowed.length === 0 ? html`<p class="warning">${why}</p>` : stepsForm(id, allowed)}
+${allowed.length === 0 ? html`<p class="warning">${why}</p>` : stepsForm(id, allowed, hasModel)}
 ${waiting.length === 0 ? null : sectionHtml(t`Next steps`, html`${stepCards(props, waiting)}`)}
 ${sectionHtml(t`Moves`, listHtml(candidates.map(candidateRow), 'rows'))}`;
 }
@@ -36,7 +37,7 @@ ${sectionHtml(t`Moves`, listHtml(candidates.map(candidateRow), 'rows'))}`;
  * The form for choosing a plan's steps. Each option's value holds the whole step instead of a list position, so a
  * background refresh cannot change what the user picked.
  */
-function stepsForm(id: IncidentId, candidates: readonly CandidateAction[]): Html {
+function stepsForm(id: IncidentId, candidates: readonly CandidateAction[], hasModel: boolean): Html {
   const options = candidates.flatMap((candidate) =>
     (candidate.values.length === 0 ? [null] : candidate.values).map((value) => {
       const step = candidateToStep(candidate, value);
@@ -59,7 +60,7 @@ function stepsForm(id: IncidentId, candidates: readonly CandidateAction[]): Html
   });
   return html`<form id="propose" method="post" action="/stories/${id}/rehearsal" data-own>${fields}<p role="alert"></p>
 <div class="buttons"><button class="go" aria-haspopup="dialog">${t`Rehearse`}</button><small>${t`A rehearsal changes nothing.`}</small></div></form>
-<div class="buttons" id="draft">${draft}</div>`;
+${hasModel ? html`<div class="buttons" id="draft">${draft}</div>` : null}`;
 }
 
 function candidateRow(candidate: CandidateAction): Html {

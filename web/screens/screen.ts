@@ -86,6 +86,11 @@ export function matchesSearch(text: string, about: string): boolean {
   return text.toLowerCase().includes(about.toLowerCase());
 }
 
+/** Says that a search has found nothing; null without a search, or if it has a result. */
+export function noMatchHtml(about: string, foundCount: number): Html | null {
+  return about === '' || foundCount > 0 ? null : html`<p class="pager" id="no-match">${t`Nothing matches "${about}".`}</p>`;
+}
+
 /** Says how many items a truncated list omits; null if it is complete. */
 export function omittedCountHtml(all: readonly unknown[], shown: number): Html | null {
   return all.length > shown ? html`<p><small>${t`${all.length - shown} more are not shown.`}</small></p>` : null;

@@ -1,3 +1,4 @@
+import type { Incident } from '../../../model/incident.ts';
 import { explainDecisionBlocks, explainIncidentBlocks } from '../../../agent/knowledge/blocked-by.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
 import { owningTeamOf } from '../../../agent/monitor/domains.ts';
@@ -163,14 +164,24 @@ export function answerWhoAnswered(query: RecordQuery): DirectAnswer {
   return withDecisions(t`Nobody: ${instead}.`, all);
 }
 
+/** The incident that a question such as "what changed before INC-0001?" looks back from. */
+function incidentLookedBackFrom(query: RecordQuery): Incident | undefined {
+  const { text, reference, entities } = query;
+  if (!/\b(before|prior to|ahead of|(led|leading) (up )?to|preced\w+)\b|전에|이전|직전/.test(text)) return undefined;
+  if (reference !== null) return findIncidentByReference(query, reference) ?? undefined;
+  return /\b(incident|outage|fault|failure|crash)\b|장애|인시던트/.test(text)
+    ? relatedIncidents({ ...query, entity: entities[0] ?? null })[0]
+    : undefined;
+}
+
 export function answerChanges(query: RecordQuery): DirectAnswer {
   const { knowledge, nowMs, text, actions } = query;
   const [isAsked, isDeploy] = [concerns(query), /\b(deploy(s|ed)?|releas\w*|ship\w*|push\w*)\b|배포/.test(text)];
+  const incident = incidentLookedBackFrom(query);
+  const [endMs, backMs] = [incident?.openedAtMs ?? nowMs, query.backMs ?? dayMs];
+  const isInPeriod = (atMs: number) => endMs - atMs <= backMs && (incident === undefined || atMs <= endMs);
   const byOthers = [...knowledge.changesMade.values()]
-    .filter(
-      ({ atMs, entity, kind }) =>
-        nowMs - atMs <= (query.backMs ?? dayMs) && isAsked(entity) && (!isDeploy || kind === 'deploy'),
-    )
+    .filter(({ atMs, entity, kind }) => isInPeriod(atMs) && isAsked(entity) && (!isDeploy || kind === 'deploy'))
     .map(({ atMs, entity, what, from, to, by, trust }) => {
       // A reported change is free text, which may name either already. So is any change in an old journal.
       const isFreeText = typeof what === 'string' || what.code === 'quoted';
@@ -185,16 +196,22 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
         text: [names(entity.id) ? renderStatement(what) : `${entity.id}: ${renderStatement(what)}`, ...more].join(', '),
       };
     });
-  const own = askedDecisions(query)
+  // What ran before an incident was planned for another one.
+  const own = askedDecisions(incident ? { ...query, reference: null, backMs: Infinity } : query)
     .filter((one) => !isDeploy && one.actions.size > 0)
-    .map((one) => ({ atMs: one.plan.atMs, id: one.id, text: t`the agent ran ${decisionName(one)}` }));
+    .map((one) => ({ atMs: Math.min(nowMs, ...one.intendedAtMs.values()), id: one.id, text: t`the agent ran ${decisionName(one)}` }))
+    .filter(({ atMs }) => incident === undefined || isInPeriod(atMs));
   const details = [...(actions !== null && own.length > 0 ? [] : byOthers), ...own]
     .toSorted((a, b) => b.atMs - a.atMs)
     .map(({ atMs, id, text: what }) => ({
       from: 'changes' as const,
       id,
-      text: t`${what} (${roughDuration(nowMs - atMs)} ago)`,
+      text: incident
+        ? t`${what} (${roughDuration(endMs - atMs)} before ${incident.id})`
+        : t`${what} (${roughDuration(nowMs - atMs)} ago)`,
     }));
+  if (details.length === 0 && incident)
+    return { answer: t`No such change to ${subjectText(query)} is recorded in the ${periodText(query)} before ${incident.id}.` };
   if (details.length === 0)
     return { answer: t`No such change to ${subjectText(query)} is recorded in the last ${periodText(query)}.` };
   return {

@@ -452,7 +452,7 @@ export const cliTexts = {
   config: '설정',
   'needs --test-page, and a name from notify.pagers': '--test-page와 notify.pagers에 있는 이름이 필요합니다',
   policy: '정책',
-  '{0} errors': '오류 {0}건',
+  '{0} validation errors': '검증 오류 {0}건',
   '{0}, mode {1}, {2} rules': '{0}, {1} 모드, 규칙 {2}개',
   'free disk space there, or set stateDir to a folder that this user can write':
     '공간을 확보하거나 stateDir을 쓰기 가능한 폴더로 바꾸세요',
