@@ -72,7 +72,8 @@ export const proposalEndpoints = {
     method: 'post',
     path: '/v1/decisions/:id/offer-again',
     scope: 'answer',
-    summary: 'Offers a rejected or expired plan again, as a new decision that needs an approval; an incident id names its latest',
+    summary:
+      'Offers a rejected or expired plan again, as a new decision that needs an approval; an incident id names its latest',
     body: z.strictObject({}),
   },
   draft: {

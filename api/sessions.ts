@@ -1,13 +1,13 @@
-import { readSessionFile, writeSessionFile } from './session-file.ts';
-import { stateFiles } from '../config/state-files.ts';
 import { hash, randomBytes } from 'node:crypto';
 import type { Context } from 'hono';
 import { deleteCookie, getCookie, setCookie } from 'hono/cookie';
 import type { Config } from '../config/config.ts';
+import { stateFiles } from '../config/state-files.ts';
 import { phrase } from '../model/messages/language.ts';
 import type { Clock } from '../views/agent-api.ts';
 import { type ApiCaller, bearerTokenOf, callerOfToken } from './access.ts';
 import { HttpProblem } from './problems.ts';
+import { readSessionFile, writeSessionFile } from './session-file.ts';
 import { hasScope, type TokenReadResult } from './tokens.ts';
 
 /**
@@ -86,7 +86,11 @@ export class WebSessions {
    */
   open(context: Context, holder: CallerLookup, forMs: number, tokenDigest?: string): string {
     const proof = newSecret();
-    const id = this.#store(this.#sessions, { ...this.#grantFor(holder, forMs), proofDigest: digest(proof), tokenDigest });
+    const id = this.#store(this.#sessions, {
+      ...this.#grantFor(holder, forMs),
+      proofDigest: digest(proof),
+      tokenDigest,
+    });
     const { name, options } = this.cookie(context, 'session');
     this.#sessions.delete(digest(getCookie(context, name)));
     this.#save();

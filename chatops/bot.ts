@@ -115,7 +115,10 @@ export class ChatBot {
         return this.#conversation.run(turn, { type: 'keep', incidentId: action.incidentId });
       case 'offer-again':
         // A refusal may pass, so a later click is not a duplicate.
-        return this.#conversation.offerAgain(this.#turnOf(click, `${click.token} ${click.atMs}`), action.decisionId ?? action.incidentId);
+        return this.#conversation.offerAgain(
+          this.#turnOf(click, `${click.token} ${click.atMs}`),
+          action.decisionId ?? action.incidentId,
+        );
       case 'own':
         // Include the click's time in the idempotency key. A user may later click the same button again to take the
         // incident back, and that must not count as a duplicate.

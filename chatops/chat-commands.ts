@@ -1,5 +1,6 @@
 import { t, term, translated } from '../model/messages/language.ts';
 import { entityDisplayName, escapeForDisplay, formatTimeOfDay } from '../model/text.ts';
+import { dayMs } from '../model/time.ts';
 import { isVerdictDueToApproval } from '../model/verdict.ts';
 import type { AgentApi } from '../views/agent-api.ts';
 import { modelAnswerOf, recall } from '../views/agent-api.ts';
@@ -19,9 +20,12 @@ import { outstandingChangeText } from '../views/outstanding.ts';
 import { buildOverview } from '../views/overview.ts';
 import { proposalModelAndReasonLines } from '../views/proposal.ts';
 import { recallWithSimilar } from '../views/query/similar-incidents.ts';
+import { faultLineText } from '../views/reporting/faults.ts';
 import { onCallHandoverReport, onCallShiftMs } from '../views/reporting/handover.ts';
 import { incidentSummaryReport } from '../views/reporting/incident-sheet.ts';
+import { periodReportScreen } from '../views/reporting/report-screen.ts';
 import type { ReportSheet } from '../views/reporting/sheet.ts';
+import { todoText } from '../views/reporting/todo.ts';
 import { weeklyReport } from '../views/reporting/week.ts';
 import { withSituation } from '../views/situation/situation.ts';
 import { situationSourcesOf } from '../views/situation/sources.ts';
@@ -38,6 +42,7 @@ import { statusMessage, stepFact, writtenOfStep } from './status-message.ts';
 
 /** Maximum lines in a reply; the CLI shows the full output. */
 const linesMax = 12;
+const reportItemsMax = 5;
 
 /** Answers a read-only command from the same views that every front end shows. */
 export function runReadOnlyChatCommand(
@@ -211,14 +216,20 @@ function fleetMessage(api: AgentApi): ChatMessage {
 }
 
 function reportMessage(api: AgentApi, nowMs: number): ChatMessage {
-  const { lastActions, openIncidents } = buildOverview(api.knowledge(), api.status(), nowMs);
-  const lines = lastActions
-    .slice(0, linesMax)
-    .map((one) => `${formatTimeOfDay(one.atMs)} ${one.decisionId} ${one.does}: ${term(one.result)}`);
-  return textChatMessage(
-    t`Last 24 h: ${lastActions.length} actions, ${openIncidents.length} incidents open now`,
-    lines,
-  );
+  const { headline, faults, todo, notes } = periodReportScreen(situationSourcesOf(api, nowMs), nowMs - dayMs);
+  const latest = faults.toSorted((a, b) => +b.isOpen - +a.isOpen || b.startMs - a.startMs).slice(0, reportItemsMax);
+  const hidden = [
+    ...(faults.length > latest.length ? [t`${faults.length - latest.length} more faults`] : []),
+    ...notes,
+  ];
+  const steps = todo.slice(0, reportItemsMax).map((item) => commandReplyText(todoText(item), 'chat'));
+  return {
+    ...textChatMessage(headline, hidden.length === 0 ? [] : [t`Not listed: ${hidden.join(', ')}.`]),
+    lists: [
+      { heading: t`Faults`, items: latest.map((fault) => faultLineText(fault)) },
+      { heading: t`To do`, items: steps },
+    ].filter(({ items }) => items.length > 0),
+  };
 }
 
 function namedReport(api: AgentApi, about: string, nowMs: number): ChatMessage {

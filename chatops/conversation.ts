@@ -91,7 +91,8 @@ export class Conversation {
     const refusal = isWrite(parsed.entry) || parsed.entry.name === 'rehearse' ? turn.writeRefusal() : null;
     if (refusal !== null) return replyPrivately(turn, () => refusal);
     if (doubt && isWrite(parsed.entry)) return this.#refuse(turn, () => doubt);
-    if (parsed.kind === 'write' && parsed.command.type === 'offer-again') return this.offerAgain(turn, parsed.command.id);
+    if (parsed.kind === 'write' && parsed.command.type === 'offer-again')
+      return this.offerAgain(turn, parsed.command.id);
     if (parsed.kind === 'write' && isOrder(parsed.entry))
       return submitOrder(api, turn, parsed.command, this.#cardOptions);
     return parsed.kind === 'write' ? this.#write(turn, parsed, parsed.command) : this.#call(turn, parsed);

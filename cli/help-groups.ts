@@ -36,9 +36,10 @@ type Group = keyof typeof helpGroupHeadings;
 /** Commands and command groups that are listed nowhere here come under `investigate`. */
 const namesOfGroup: Readonly<Partial<Record<Group, readonly string[]>>> = {
   first: gettingStartedCommands,
-  respond: 'incident approvals reject reoffer ack override mute resume restart plan change outstanding breaker feedback'.split(
-    ' ',
-  ),
+  respond:
+    'incident approvals reject reoffer ack override mute resume restart plan change outstanding breaker feedback'.split(
+      ' ',
+    ),
   policy: ['review', 'keep', 'policy', 'playbook', 'profile', 'record'],
   evaluate: [...specialistCommands, 'alerts', 'replay'],
   administer: ['config', 'hosts', 'sources', 'audit', 'store', 'fleet', 'mcp', 'completion'],

@@ -1,4 +1,3 @@
-import { inTimeZone, timeZone } from '../model/text.ts';
 import { recallSince } from '../agent/knowledge/recall.ts';
 import type { LanguageModel, LanguageModelResponse } from '../agent/ports.ts';
 import type { IncidentId } from '../model/entity.ts';
@@ -10,6 +9,7 @@ import type {
 } from '../model/investigation/investigation.ts';
 import { investigatorTexts } from '../model/messages/en/answers.ts';
 import { currentDisplayLanguage, inLanguage, type Language } from '../model/messages/language.ts';
+import { inTimeZone, timeZone } from '../model/text.ts';
 import { dayMs } from '../model/time.ts';
 import { InvestigationStore } from '../stores/investigations-sqlite.ts';
 import type { AgentApi } from '../views/agent-api.ts';
@@ -198,7 +198,10 @@ export class Investigations implements Investigator {
     const isPlainLookup = focus.wants !== null && (sendsDetails || !this.#options.consultant);
     const look = async (call: ToolCall, by: InvestigationToolCall['by'] = 'model') => {
       const startMs = this.#agentApi.queryContext().nowMs;
-      const found = { ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language, zone)), by };
+      const found = {
+        ...(await this.callTool(call, asked.reader, isPlainLookup ? 'person' : by, focus.language, zone)),
+        by,
+      };
       looks.push({ ...found, startMs, endMs: this.#agentApi.queryContext().nowMs });
       if (found.problem === null && (direct === null || consultant !== null))
         onProgress({

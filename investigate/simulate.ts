@@ -1,8 +1,8 @@
-import { inTimeZone, timeZone } from '../model/text.ts';
 import { aborted } from 'node:util';
 import type { DirectReply } from '../model/investigation/investigation.ts';
 import { type DisplayLanguage, inLanguage, t } from '../model/messages/language.ts';
 import type { WhatIf, WhatIfQuestion, WhatIfResult } from '../model/simulation/risk.ts';
+import { inTimeZone, timeZone } from '../model/text.ts';
 import type { ToolCall } from '../views/answers/tool-call.ts';
 import type { QueryContext } from '../views/query/query-context.ts';
 import type { PrefetchedText, ToolScope } from '../views/query/tool-scope.ts';
@@ -30,7 +30,8 @@ export async function simulatedDirectReply(
     return results.get(key) ?? { ok: false, why: t`the simulation did not finish; run homeostat chaos risks` };
   };
   const zone = timeZone();
-  const reply = () => inLanguage(language, () => inTimeZone(zone, () => directReply(slots, context, { ...live, simulated })));
+  const reply = () =>
+    inLanguage(language, () => inTimeZone(zone, () => directReply(slots, context, { ...live, simulated })));
   const first = reply();
   if (running.length === 0) return first;
   await Promise.race([Promise.all(running), aborted(signal, running)]);

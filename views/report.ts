@@ -15,13 +15,15 @@ import {
   type InvestigationLookup,
   investigationHeading,
   investigationRows,
+  modelWordsIn,
   withInvestigation,
 } from './investigation.ts';
 import { type FaultLine, faultLines, faultLineText } from './reporting/faults.ts';
+import { isLull } from './reporting/lull.ts';
 import { type ReportSheet, reportHeadlineMarkdown, reportSectionsMarkdown } from './reporting/sheet.ts';
+import { todoItems, todoText } from './reporting/todo.ts';
 import { unattendedSections } from './reporting/unattended.ts';
-import { approveUnseenCommandLine } from './situation/offers.ts';
-import { withOwnNames } from './situation/own-names.ts';
+import type { SituationSources } from './situation/sources.ts';
 import { writtenMarkdown, writtenPlansOf } from './written-text.ts';
 
 export interface IncidentReportScope {
@@ -39,6 +41,8 @@ export interface IncidentReport {
     readonly madeAtMs: number;
     /** One entry for each fault. Empty in a report about a single incident. */
     readonly faults: readonly FaultLine[];
+    /** The incidents in which there was only less to do than usual. They are not among the faults. */
+    readonly lulls: readonly IncidentId[];
     /** The unattended changes, and what is left to fix at the source. Empty in a report about a single incident. */
     readonly unattended: readonly AnswerPart[];
     readonly todo: readonly string[];
@@ -65,19 +69,16 @@ export function buildIncidentReport(
     .filter((view) => (view.incident.resolvedAtMs ?? nowMs) >= fromMs)
     .map((view) => withInvestigation(view, investigationOf));
   if (only !== null && incidents.length === 0) return null;
-  const todo = (quote: Quote) => incidents.flatMap((view) => todoOf(view, decisionsOf(knowledge, view), quote));
+  const sources = reportSources(knowledge, nowMs, investigationOf);
+  const records = incidents.map(({ id }) => knowledge.incidents.get(id)!);
+  const items = todoItems(sources, records);
+  const todo = (quote: Quote) => items.map((item) => todoText(item, quote));
+  const lulls = records.filter((one) => one.resolution !== 'merged' && isLull(knowledge, one)).map(({ id }) => id);
   const alerts = only === null ? alertHygiene(knowledge, Math.min(fromMs, nowMs - alertPeriodMinMs), nowMs) : null;
   const logins = only === null ? loginsSince(knowledge, fromMs) : null;
   const sections = incidents.map((view) => incidentSection(knowledge, view, nowMs));
   const unattended = only === null ? unattendedSections(knowledge, fromMs) : [];
-  const faults =
-    only === null
-      ? faultLines(
-          knowledge,
-          incidents.map(({ id }) => id),
-          nowMs,
-        )
-      : [];
+  const faults = only === null ? faultLines(sources, records) : [];
   const markdown = [
     `# ${t`Homeostat report`}`,
     t`Generated ${dateTimeText(nowMs)}; ${incidents.length} incidents.`,
@@ -88,14 +89,33 @@ export function buildIncidentReport(
     ...(sheet === undefined
       ? [todoSection(todo(inCode), unattended.length > 0)]
       : [...reportHeadlineMarkdown(sheet), ...reportSectionsMarkdown(sheet.parts)]),
+    ...(lulls.length === 0 ? [] : [`## ${t`Lulls without harm`}`, lulls.join(', ')]),
     ...(alerts === null || alerts.findings.length === 0 ? [] : [alertSection(alerts)]),
     ...(logins === null ? [] : [`## ${t`Logins`}`, loginCountsText(logins)]),
     ...sections,
   ];
   return {
-    data: { madeAtMs: nowMs, faults, unattended, todo: todo(verbatim), incidents, alerts, ...(logins && { logins }) },
+    data: {
+      madeAtMs: nowMs,
+      faults,
+      lulls,
+      unattended,
+      todo: todo(verbatim),
+      incidents,
+      alerts,
+      ...(logins && { logins }),
+    },
     markdown: markdown.join('\n\n'),
   };
+}
+
+/** A report is made from the journal, and from the model's stored findings. */
+export function reportSources(
+  knowledge: Knowledge,
+  nowMs: number,
+  investigationOf: InvestigationLookup,
+): SituationSources {
+  return { knowledge, nowMs, modelWordsOf: (id) => modelWordsIn(investigationOf(id)) };
 }
 
 interface LoginCounts {
@@ -134,24 +154,6 @@ const inCode: Quote = (text) => `\`${text.replaceAll('`', "'")}\``;
 
 function decisionsOf(knowledge: Knowledge, view: IncidentView): DecisionView[] {
   return view.decisions.map(({ id }) => decisionView(knowledge, id)).filter((decision) => decision !== null);
-}
-
-/** What an operator has to do about an incident, if anything. */
-function todoOf(
-  { incident, headline, diagnosis }: IncidentView,
-  decisions: readonly DecisionView[],
-  quote: Quote,
-): string[] {
-  if (incident.resolvedAtMs !== null) return [];
-  const waiting = decisions.filter(({ approval }) => approval?.state === 'requested');
-  const answers = waiting.map(
-    ({ id, plan }) =>
-      t`Approve or reject ${id}: ${quote(withOwnNames(plan.summary, incident.namePrefix))} (${approveUnseenCommandLine(plan)})`,
-  );
-  if (answers.length > 0) return answers;
-  const what = diagnosis?.abstained ?? diagnosis?.notSeen[0] ?? null;
-  const hint = what === null ? '' : t`; it would help to know: ${quote(what)}`;
-  return [t`Investigate ${incident.id} (${term(incident.state)}): ${quote(headline)}${hint}`];
 }
 
 function todoSection(todo: readonly string[], followsChanges: boolean): string {

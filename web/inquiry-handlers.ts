@@ -1,6 +1,3 @@
-import { inTimeZone } from '../model/text.ts';
-import { agentReadBy } from '../views/query/reported-values.ts';
-import { html } from '../views/html/html.ts';
 import type { Context } from 'hono';
 import { z } from 'zod';
 import type { ApiAccessEnv } from '../api/access.ts';
@@ -11,13 +8,19 @@ import { apiEndpoints, commandBodyBytesMax } from '../api/endpoints.ts';
 import { HttpProblem } from '../api/problems.ts';
 import { readEntityLogs } from '../api/read-logs.ts';
 import { type DisplayLanguage, inLanguage, phrase, t } from '../model/messages/language.ts';
+import { inTimeZone } from '../model/text.ts';
 import type { AgentApi } from '../views/agent-api.ts';
+import { html } from '../views/html/html.ts';
 import { logSourcesOf } from '../views/logs.ts';
+import { agentReadBy } from '../views/query/reported-values.ts';
 import { answerHtml, logsHtml } from './screens/inquiry.ts';
 import { typedCommandReply } from './screens/typed-command.ts';
 
 const inquiriesMax = 8;
-const askBody = z.strictObject({ text: apiEndpoints.ask.body.shape.text.or(z.string().trim().length(0)), follows: z.literal('on').optional() });
+const askBody = z.strictObject({
+  text: apiEndpoints.ask.body.shape.text.or(z.string().trim().length(0)),
+  follows: z.literal('on').optional(),
+});
 const logsBody = apiEndpoints.logs.query.extend({ filter: z.string().max(200).default('') });
 
 /** Answers the forms of `ask` and of the logs with markup. */
@@ -28,7 +31,9 @@ export function inquiryHandlers(agent: AgentApi) {
       const { text, follows } = validateBody(askBody, await readJsonBody(context.req.raw, commandBodyBytesMax));
       const localized = <Result>(render: () => Result) => inLanguage(language, () => inTimeZone(zone, render));
       if (text === '')
-        return context.json({ result: localized(() => html`<p class="warning">${t`Type a question or a command.`}</p>`).markup });
+        return context.json({
+          result: localized(() => html`<p class="warning">${t`Type a question or a command.`}</p>`).markup,
+        });
       const caller = context.get('caller')!;
       const [reader, mayUse] = [readerOf(agent, caller), commandFilterOf(agent, caller)];
       const reply = localized(() => typedCommandReply({ ...agentReadBy(reader, agent), mayUse }, text));

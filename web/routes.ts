@@ -1,5 +1,5 @@
-import { except } from 'hono/combine';
 import { type Context, Hono, type MiddlewareHandler } from 'hono';
+import { except } from 'hono/combine';
 import { getCookie, setCookie } from 'hono/cookie';
 import { z } from 'zod';
 import {
@@ -140,7 +140,10 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
       return context.html(inLanguage(requestLanguage(context), () => signInCompleteDocument(arrived)));
     });
   }
-  app.get('*', except(isForProgram, guarded, mayRead, (context) => serve(noScreen, context)));
+  app.get(
+    '*',
+    except(isForProgram, guarded, mayRead, (context) => serve(noScreen, context)),
+  );
   return app.onError((error, context) => {
     if (!(error instanceof HttpProblem) || context.req.method !== 'GET') throw error;
     return context.html(

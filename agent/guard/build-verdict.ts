@@ -27,7 +27,8 @@ export function verdictFromChecks(
   const isApproved = checks.some((check) => check.name === 'approval' && check.ok);
   // If a proposed plan still needs approval, ignore denials that expire soon, such as a cooldown. They will be over by
   // the time an approver answers.
-  const needsApprovalFirst = (plan.proposal ?? plan.offeredAgain) !== undefined && checks.some(({ code }) => code === 'GUARD_PROPOSAL');
+  const needsApprovalFirst =
+    (plan.proposal ?? plan.offeredAgain) !== undefined && checks.some(({ code }) => code === 'GUARD_PROPOSAL');
   const counted = checks.filter((check) =>
     isApproved ? check.effect !== 'ask' : !(needsApprovalFirst && isShortLivedDenial(check)),
   );

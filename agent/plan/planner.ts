@@ -15,7 +15,12 @@ import { candidateOf } from './candidate.ts';
 import { adopt, dropCurrent, unapprovedPlans } from './decide.ts';
 import { askModelToPlan } from './model/trigger.ts';
 import { recordOptions } from './options.ts';
-import { isApprovalAwaitingEngine, isApprovedAndWaiting, isOfferedAgain, isRequestAwaitingWarmUp } from './pending-approval.ts';
+import {
+  isApprovalAwaitingEngine,
+  isApprovedAndWaiting,
+  isOfferedAgain,
+  isRequestAwaitingWarmUp,
+} from './pending-approval.ts';
 import { causeKeyOf, covers } from './plan-effects.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { currentDecision, type IncidentPlanning, incidentPlanningOf, isPending } from './planner-state.ts';

@@ -30,7 +30,9 @@ const draftsMax = 256;
 
 export function proposalHandlers({
   agent,
-}: ApiDependencies): ApiHandlers<'moves' | 'checkProposal' | 'propose' | 'checkChange' | 'proposeChange' | 'offerAgain' | 'draft'> {
+}: ApiDependencies): ApiHandlers<
+  'moves' | 'checkProposal' | 'propose' | 'checkChange' | 'proposeChange' | 'offerAgain' | 'draft'
+> {
   const submit = createCommandSubmitter(agent);
   const drafts = new Map<string, Promise<ProposalResponse>>();
   const propose = async (context: Context<ApiAccessEnv>, id: string | null, body: ProposalBody, dryRun: boolean) => {

@@ -1,10 +1,10 @@
-import { inTimeZone } from '../../model/text.ts';
 import type { LogStoreConfig } from '../../config/log-store.ts';
 import type { Inspection } from '../../model/investigation/inspection.ts';
 import type { InvestigationToolCall, ToolFact } from '../../model/investigation/investigation.ts';
 import { investigationTools, isObjectTool } from '../../model/investigation/investigation-tools.ts';
 import { isLookName } from '../../model/investigation/look.ts';
 import { type DisplayLanguage, inLanguage } from '../../model/messages/language.ts';
+import { inTimeZone } from '../../model/text.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
 import type { ToolCall } from '../../views/answers/tool-call.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';

@@ -84,6 +84,7 @@ import { roleTexts } from './ko/roles.ts';
 import { runbookTexts } from './ko/runbooks.ts';
 import { safeDefaultTexts } from './ko/safe-defaults.ts';
 import { screenTexts } from './ko/screens.ts';
+import { screensReportTexts } from './ko/screens-report.ts';
 import { serviceTexts } from './ko/services.ts';
 import { shipped } from './ko/shipped.ts';
 import { simTexts } from './ko/sim.ts';
@@ -193,6 +194,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...investigateTexts,
   ...riskTexts,
   ...safeDefaultTexts,
+  ...screensReportTexts,
   ...runbookTexts,
   ...storesTexts,
   ...tuiTexts,

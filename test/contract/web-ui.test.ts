@@ -1,7 +1,9 @@
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { inLanguage, translated } from '../../model/messages/language.ts';
+import { incidentUrl } from '../../views/web-link.ts';
+import { scriptOfTurns, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { canRun } from '../servers/availability.ts';
 import { startTestSite } from '../web/site.ts';
 
@@ -61,6 +63,8 @@ async function signIn(page: Page) {
   await press(page, ...'maria', 'Enter');
   await waitForElement(page, '#top', 'Maria');
 }
+
+const phone = { width: 360, height: 640 };
 
 const tour = [
   ['2', 'map'],
@@ -136,6 +140,100 @@ describe.runIf(canRun('chromium'))('the web UI in Chromium', { timeout: 300_000 
     await page.click('dialog[open] .go');
     await waitForElement(page, '#notice', 'resume broker-2');
     expect(tab.faults).toEqual([]);
+  });
+
+  test('on a phone, the link from a page leads through single sign-on to a rejection, and one press takes it back', async () => {
+    await using site = await startTestSite({ scenario: 'crash' });
+    await using tab = await openTab({ viewport: phone });
+    const { page } = tab;
+    site.untilApprovalRequested();
+    await page.goto(incidentUrl(site.url, 'INC-0001')!);
+    await page.getByRole('button', { name: 'Reject' }).click();
+    await signIn(page);
+    expect(new URL(page.url()).pathname).toBe('/stories/INC-0001');
+    await page.getByRole('button', { name: 'Reject' }).click();
+    await page.fill('dialog [name=reason]', 'not now');
+    await page.click('dialog .go');
+    await waitForElement(page, '#again-D-1');
+    await checkAccessibility(page, 'phone-rejected');
+    await page.click('#again-D-1 button');
+    const repeated = () => site.knowledge.decisions.values().find(({ plan }) => plan.offeredAgain);
+    await waitForElement(page, '#notice', 'again');
+    await page.click(`#need-${repeated()!.id} button.go`);
+    await page.fill('dialog [pattern]', 'INC-0001 ');
+    await page.click('dialog .go');
+    await waitForElement(page, '#notice', 'approved');
+    expect(repeated()!.approval!.answers).toMatchObject([{ person: repeated()!.plan.offeredAgain!.by }]);
+    expect(tab.faults).toEqual([]);
+  });
+
+  test('on a phone, no tab, faulty box, figure or time label is cut or covered', async () => {
+    await using site = await startTestSite({ scenario: 'crash' });
+    await using tab = await openTab({ viewport: phone });
+    const { page } = tab;
+    site.untilApprovalRequested();
+    site.pass(60_000);
+    const spansOf = (selector: string) =>
+      page.evaluate<[number, number][]>(
+        `[...document.querySelectorAll('${selector}')].map((one) => one.getBoundingClientRect()).filter(({ width }) => width > 0).map(({ left, right }) => [left, right])`,
+      );
+    for (const [name, path, selector] of [
+      ['now', '/', '#top nav a'],
+      ['map', '/map', '.graph rect.sick'],
+      ['entities', '/entities', 'tbody tr:first-child > :nth-child(-n+3)'],
+    ]) {
+      await page.goto(site.url + path);
+      await checkAccessibility(page, `phone-${name}`);
+      const [[left, right]] = (await spansOf('main')) as [[number, number]];
+      const spans = await spansOf(selector!);
+      expect
+        .soft([spans.length > 0, spans.filter(([from, to]) => from < left || to > right)], name)
+        .toEqual([true, []]);
+    }
+    await page.goto(`${site.url}/entity?q=workload/worker`);
+    await checkAccessibility(page, 'phone-entity');
+    const labels = await spansOf('.gallery > :first-child text[y="100%"]');
+    expect(labels.length).toBeGreaterThan(1);
+    expect(labels.filter(([from], index) => index > 0 && from <= labels[index - 1]![1])).toEqual([]);
+  });
+
+  test("a model's answer is shown as text and is still there after Back, and the end of a session is announced", async () => {
+    const model = await startStreamingOpenAi();
+    onTestFinished(() => void model.close());
+    const evidence = ['inventory:workload/broker'];
+    const claims = ['The brokers are well.', 'The brokers are <b>fine</b>.'].map((text) => ({ text, evidence }));
+    model.setScript(scriptOfTurns({ calls: [['inventory', {}]] }, { says: { claims } }));
+    await using site = await startTestSite({ scenario: 'crash', modelUrl: model.baseUrl });
+    await using tab = await openTab();
+    const { page } = tab;
+    site.untilApprovalRequested();
+    await page.goto(`${site.url}/ask#ticket=${await site.ticket()}`);
+    await waitForElement(page, '#top', 'Sign out');
+    await page.fill('[name=text]', 'why is orders late?');
+    await press(page, 'Enter');
+    await waitForElement(page, '#result', 'worker-3');
+    await checkAccessibility(page, 'model-answer');
+    expect([await page.textContent('#result'), await page.locator('#result b').count()]).toEqual([
+      expect.stringContaining('The brokers are well.'),
+      0,
+    ]);
+    const answer = await page.textContent('#result');
+    await page.click('nav [href="/map"]');
+    await waitForElement(page, '.graph');
+    await page.goBack();
+    await waitForElement(page, '#result', 'worker-3');
+    expect([await page.textContent('#result'), await page.inputValue('[name=text]')]).toEqual([
+      answer,
+      'why is orders late?',
+    ]);
+    await page.goto(`${site.url}/stories/INC-0001/propose`);
+    await waitForElement(page, '#draft');
+    await page.goBack();
+    await waitForElement(page, '#result', 'worker-3');
+    site.age(25 * 3_600_000);
+    await triggerRefresh(page);
+    await waitForElement(page, '#notice', 'session has ended');
+    expect([await page.textContent('#result'), tab.faults]).toEqual(['', []]);
   });
 
   test.each(variants)(

@@ -4,7 +4,12 @@ import { join } from 'node:path';
 import { startApi } from '../../api/server.ts';
 import { ensureApiTokenFile } from '../../api/tokens.ts';
 import { startSteppedSimulation } from '../../chaos/run.ts';
+import { parseConfig } from '../../config/config.ts';
 import { builtInPlaybooksFolder, loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
+import { builtInIntegrations } from '../../daemon/integrations.ts';
+import { systemTime } from '../../daemon/system-clock.ts';
+import { investigationOptions } from '../../investigate/investigation-options.ts';
+import { Investigations } from '../../investigate/investigations.ts';
 import type { AgentMode } from '../../model/verdict.ts';
 import { readScenario } from '../../sim/read-scenario.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
@@ -31,7 +36,7 @@ export type TestSite = Awaited<ReturnType<typeof startTestSite>>;
  * Starts the real agent, API and OIDC provider around a simulated cluster, by default with a memory leak. The test
  * advances time.
  */
-export async function startTestSite({ scenario = 'leak', amend = unchanged, mode = defaultMode } = {}) {
+export async function startTestSite({ scenario = 'leak', amend = unchanged, mode = defaultMode, modelUrl = '' } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'homeostat-page-'));
   writeFileSync(join(folder, 'secret'), `${oidcClientSecret}\n`);
   const known = ensureApiTokenFile(folder);
@@ -52,7 +57,10 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
   Object.assign(config.cluster, { production: true });
   let aheadMs = 0;
   const clock = { nowMs: () => run.nowMs() + aheadMs };
-  const api = await startApi({ webUi: webUiRoutes, config, agent: { ...run.api, submit }, clock });
+  const asked = modelUrl === '' ? null : investigatorWithModel(run.api, folder, modelUrl);
+  const agent = { ...run.api, submit, ...(asked && { investigator: asked }) };
+  const serve = () => startApi({ webUi: webUiRoutes, config, agent, clock });
+  let api = await serve();
   const url = `http://127.0.0.1:${api.port}`;
   // The port is known only after the API has started.
   Object.assign(config.api.oidc!, { pageUrl: url });
@@ -87,6 +95,12 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
     age(ms: number) {
       aheadMs += ms;
     },
+    /** Loses what the API and the web UI hold in memory, as a restart of the agent does. */
+    async restartApi() {
+      Object.assign(config.api, { port: api.port });
+      await api.close();
+      api = await serve();
+    },
     until,
     asToken,
     untilApprovalRequested: () => until(() => approvalsView(knowledge, run.nowMs())[0]),
@@ -94,9 +108,17 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
     async [Symbol.asyncDispose]() {
       provider.close();
       await api.close();
+      await asked?.close();
       rmSync(folder, { recursive: true });
     },
   };
+}
+
+function investigatorWithModel(api: AgentApi, folder: string, baseUrl: string): Investigations {
+  const text = `{ version: 1, cluster: { id: lab }, stateDir: ., integrations: [{ kind: sim }], llm: { baseUrl: "${baseUrl}", model: fake } }`;
+  const parsed = parseConfig(text, join(folder, 'homeostat.yaml'), { kinds: builtInIntegrations });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
+  return new Investigations({ ...api, live: () => api }, investigationOptions(parsed.config, [], systemTime));
 }
 
 /** Wraps `submit` to advance time until the command is answered, because a proposal waits for its rehearsal. */

@@ -108,7 +108,11 @@ export function requestLlmDraftDialog(incidentId: string): ConfirmDialog {
  * Propose button.
  */
 export function proposeDialog(incidentId: IncidentId, rehearsed: ProposalResult): ConfirmDialog {
-  return { ...blank('propose', rehearsed.effect === 'deny' || rehearsed.lacksApprover ? [] : [phrase('Propose')]), incidentId, rehearsed };
+  return {
+    ...blank('propose', rehearsed.effect === 'deny' || rehearsed.lacksApprover ? [] : [phrase('Propose')]),
+    incidentId,
+    rehearsed,
+  };
 }
 
 export function choiceDialog(prompt: string, commands: Readonly<Record<string, AgentCommand>>): ConfirmDialog {

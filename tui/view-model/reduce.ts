@@ -1,4 +1,3 @@
-import { planToOfferAgain } from './subject.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
@@ -24,7 +23,13 @@ import { actionOfKey, isMutatingKeyAction, type KeyAction } from './keymap.ts';
 import { mouseReport, reduceMouse } from './mouse.ts';
 import { navigate, runWithArgument } from './navigate.ts';
 import { moveCursor, panelInFocus, rowInFocus, subjectInFocus } from './panel-focus.ts';
-import { applyProposalResponse, openCandidateActionsScreen, rehearseSelectedActions, showOrderedPlan } from './proposal-flow.ts';
+import {
+  applyProposalResponse,
+  openCandidateActionsScreen,
+  rehearseSelectedActions,
+  showOrderedPlan,
+} from './proposal-flow.ts';
+import { planToOfferAgain } from './subject.ts';
 import type { PanelRow } from './table.ts';
 import { applyEditKey, lineText } from './text.ts';
 import type { UiSnapshot } from './ui-snapshot.ts';
@@ -135,7 +140,10 @@ function propose(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): Tu
 function offerAgain(ui: UiState, snapshot: UiSnapshot, view: TuiDisplayOptions): TuiReducerResult {
   const id = planToOfferAgain(subjectInFocus(ui, snapshot, view), snapshot);
   if (id === undefined) return withoutEffect({ ...ui, notice: t`nothing to offer again here` });
-  return { ui: { ...ui, notice: t`waiting for the agent ...` }, effect: { type: 'submit', command: { type: 'offer-again', id } } };
+  return {
+    ui: { ...ui, notice: t`waiting for the agent ...` },
+    effect: { type: 'submit', command: { type: 'offer-again', id } },
+  };
 }
 
 function reduceAction(ui: UiState, action: KeyAction, snapshot: UiSnapshot, view: TuiDisplayOptions): TuiReducerResult {

@@ -1,6 +1,6 @@
-import { canOfferAgain } from '../../views/situation/offers.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../model/entity.ts';
 import { canOverrideIncident } from '../../views/needs-you.ts';
+import { canOfferAgain } from '../../views/situation/offers.ts';
 import { shownDecisionId } from './incident-screen.ts';
 import type { KeyAction } from './keymap.ts';
 import { shownView } from './live-views.ts';

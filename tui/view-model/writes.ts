@@ -80,7 +80,10 @@ export function runSharedCommand(
   }
   const { command, confirm, line, warning, args } = parsed;
   // A proposal changes nothing until its card is approved.
-  if (confirm === null && (!view.isProduction || command.type === 'propose' || command.type === 'offer-again' || args.now))
+  if (
+    confirm === null &&
+    (!view.isProduction || command.type === 'propose' || command.type === 'offer-again' || args.now)
+  )
     return {
       ui: { ...ui, notice: t`waiting for the agent ...` },
       effect: { type: 'submit', command, ...(warning && { warning }) },

@@ -87,7 +87,13 @@ function matches(sources: EntitySources, row: EntityRow, term: string): boolean 
   const text = [row.name, row.state, row.stateText, row.version, row.nodeId].join(' ').toLowerCase();
   const hasLabel = (wanted: string) =>
     Object.entries(labelsOf(sources, row.entity)).some((pair) => pair.join('=').toLowerCase() === wanted);
-  return term.split('|').some((one) => one !== '' && (one.includes('=') ? hasLabel(one) : text.includes(one) || members.some((id) => id.toLowerCase() === one)));
+  return term
+    .split('|')
+    .some(
+      (one) =>
+        one !== '' &&
+        (one.includes('=') ? hasLabel(one) : text.includes(one) || members.some((id) => id.toLowerCase() === one)),
+    );
 }
 
 function rowOrder(sort: EntitySortKey, reverse: boolean): (a: EntityRow, b: EntityRow) => number {

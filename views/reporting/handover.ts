@@ -17,6 +17,7 @@ import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
 import { nextStepsForOpenIncident, safeShellArgument } from '../query/next-steps.ts';
 import { incidentTitle } from '../situation/titles.ts';
+import { isFault, lastedMs } from './faults.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, regionalLocale } from './sheet.ts';
 import { unattendedSections, unattendedSince } from './unattended.ts';
 
@@ -37,7 +38,7 @@ export function onCallHandoverReport(
   const open = openIncidents(knowledge);
   const blocked = open.filter((one) => explainIncidentBlocks(knowledge, one, nowMs).length > 0);
   const ended = [...knowledge.incidents.values()].filter(
-    ({ resolvedAtMs, resolution }) => resolution !== 'merged' && (resolvedAtMs ?? -1) >= fromMs,
+    (one) => (one.resolvedAtMs ?? -1) >= fromMs && isFault(knowledge, one),
   );
   const activeControls = [
     ...pauseAndHoldRows(knowledge, nowMs),
@@ -76,7 +77,7 @@ export function onCallHandoverReport(
         [phrase('Outstanding changes')]: outstanding,
         [phrase('Due before Monday')]: due,
         [phrase('Recently resolved')]: ended.slice(-endedMax).map((one) => ({
-          text: t`${incidentTitle(knowledge, one)}; resolved after ${durationText(one.resolvedAtMs! - one.openedAtMs)}.`,
+          text: t`${incidentTitle(knowledge, one)}; resolved after ${durationText(lastedMs(knowledge, one, nowMs))}.`,
           evidence: [one.id],
         })),
       }),
@@ -92,7 +93,7 @@ function openRow(knowledge: Knowledge, incident: Incident, nowMs: number): Answe
       : t`Blocked by rule ${block.rule}: ${renderStatement(block.why)}`;
   return {
     lead: `${incidentTitle(knowledge, incident)}.`,
-    text: t`Severity ${incident.severity}, for ${durationText(nowMs - incident.openedAtMs)}. ${statusText.replace(/\.$/, '')}.`,
+    text: t`Severity ${incident.severity}, for ${durationText(lastedMs(knowledge, incident, nowMs))}. ${statusText.replace(/\.$/, '')}.`,
     evidence: [incident.id],
     command: nextStepsForOpenIncident({ knowledge, nowMs }, incident)[0]!.command,
   };

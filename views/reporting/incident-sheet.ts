@@ -1,12 +1,12 @@
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
-import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
+import { recordedDiagnosisOf } from '../../agent/knowledge/incident-title.ts';
+import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionLinesWithoutFix, diagnosisConditions } from '../../model/conditions/condition-lines.ts';
 import type { Incident } from '../../model/incident.ts';
 import { formatMetricValue } from '../../model/messages/en/numbers.ts';
 import { currentLocale, phrase, t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { isAttempt } from '../../model/plans/written-steps.ts';
 import { countedText, durationText, formatTimeOfDay, timeZone } from '../../model/text.ts';
 import { timeTicks } from '../html/axis.ts';
 import { type Html, html } from '../html/html.ts';
@@ -16,17 +16,20 @@ import { investigationSection } from '../html/investigation-section.ts';
 import { lineChartSvg } from '../html/line-chart.ts';
 import { writtenHtml } from '../html/written-text.ts';
 import { incidentView } from '../incident.ts';
-import type { InvestigationView } from '../investigation.ts';
+import { type IncidentAccount, incidentAccountOf } from '../incident-account.ts';
+import { type InvestigationView, modelWordsIn } from '../investigation.ts';
 import { operatorActivity } from '../operator-activity.ts';
 import { nextStepsForOpenIncident } from '../query/next-steps.ts';
-import { incidentCauseText, similarIncidentsTool } from '../query/related-incidents.ts';
-import { incidentDecisions, similarIncidents } from '../query/similar-incidents.ts';
+import { similarIncidentsTool } from '../query/related-incidents.ts';
+import { similarIncidents } from '../query/similar-incidents.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { completedActionText } from '../short-descriptions.ts';
 import { withOwnNames } from '../situation/own-names.ts';
 import { writtenPlansOf } from '../written-text.ts';
 import type { IncidentAnnex, IncidentChart } from './annex.ts';
+import { lastedMs } from './faults.ts';
 import { longTermRecommendations } from './recommendations.ts';
+import { type Repairs, repairsOf } from './repairs.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet, reportSectionHtml, reportSheetHtml } from './sheet.ts';
 
 export interface IncidentSheetInput extends IncidentAnnex {
@@ -43,7 +46,11 @@ const draftHeading = () => t`First draft, by a language model`;
 export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   const { knowledge, incident, clusterId, nowMs, draft } = input;
   const { id, resolvedAtMs } = incident;
-  const ran = incidentDecisions(knowledge, incident).filter(({ actions, plan }) => actions.size > 0 && isAttempt(plan));
+  const repairs = repairsOf(knowledge, [incident]);
+  const account = incidentAccountOf(
+    { knowledge, nowMs, modelWordsOf: () => modelWordsIn(input.investigation) },
+    incident,
+  );
   const recurrences = similarIncidents(knowledge, incident).filter(
     ({ alike }) => alike.includes('cause') && alike.includes('place'),
   );
@@ -56,12 +63,10 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   const earlier = similarIncidentsTool({ ...input, inventory: null, entity: null }).slice(0, 3);
   return renderForDisplay({
     crumbs: [clusterId, id, `${dayAndTimeText(incidentStartMs(knowledge, incident))} ${timeZone()}`],
-    answer: withOwnNames(`${incidentCauseText({ knowledge }, incident)}. ${endingOf(input, ran)}`, incident.namePrefix),
-    figures: figuresOf(input, ran),
+    answer: withOwnNames(`${account.title}. ${endingOf(input, repairs)}`, incident.namePrefix),
+    figures: figuresOf(input, repairs),
     parts: nonEmptySections({
-      [phrase('Explanation')]: diagnosisConditions(knowledge.diagnoses.get(id))
-        .flatMap(conditionLinesWithoutFix)
-        .map((text) => ({ text })),
+      [phrase('Explanation')]: explanationOf(input, account).map((text) => ({ text })),
       [draftHeading()]: draft?.claims ?? [],
       [phrase('Next steps, by expected benefit')]: [...now, ...recommendations],
       [phrase('It has happened before')]: earlier.map((fact) => ({ text: `${fact.text}.`, evidence: [fact.id] })),
@@ -69,11 +74,17 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   });
 }
 
-function endingOf({ knowledge, incident, chart, nowMs }: IncidentSheetInput, ran: readonly Decision[]): string {
+/** The last diagnosis has seen only what outlasted the fault, and the rules' guess must not stand beside the model's cause. */
+function explanationOf({ knowledge, incident }: IncidentSheetInput, { cause, causeBy }: IncidentAccount): string[] {
+  if (causeBy === 'model') return [cause];
+  return diagnosisConditions(recordedDiagnosisOf(knowledge, incident.id)).flatMap(conditionLinesWithoutFix);
+}
+
+function endingOf({ knowledge, incident, chart, nowMs }: IncidentSheetInput, { ran, helped: all }: Repairs): string {
   const { resolvedAtMs } = incident;
-  const duration = durationText((resolvedAtMs ?? nowMs) - incidentStartMs(knowledge, incident));
+  const duration = durationText(lastedMs(knowledge, incident, nowMs));
   if (resolvedAtMs === null) return t`Still unresolved after ${duration}.`;
-  const helped = ran.findLast(({ outcome }) => outcome?.result === 'succeeded');
+  const helped = all.at(-1);
   const repair = helped ? null : manualRepairOf(knowledge, incident);
   if (repair) return t`Resolved after ${duration}; ${renderForDisplay(repair.text)}.`;
   if (helped === undefined)
@@ -95,16 +106,15 @@ function endingOf({ knowledge, incident, chart, nowMs }: IncidentSheetInput, ran
     : t`The agent ${did}; all clear after ${duration}.`;
 }
 
-function figuresOf({ knowledge, incident, nowMs }: IncidentSheetInput, ran: readonly Decision[]): KeyFigure[] {
-  const { id, openedAtMs, resolvedAtMs, severity } = incident;
+function figuresOf({ knowledge, incident, nowMs }: IncidentSheetInput, { ran, helped }: Repairs): KeyFigure[] {
+  const { id, resolvedAtMs, severity } = incident;
   const hasHurt = incident.signalIds.some((signal) => signal.startsWith('slo-burn:'));
-  const helped = ran.filter(({ outcome }) => outcome?.result === 'succeeded');
   const claims = ran.flatMap(({ outcome }) => outcome?.saidWas ?? []);
   const [pages, interventions] = [incidentPages(knowledge, id).length, operatorActivity(knowledge, incident).length];
   return [
     {
       of: resolvedAtMs === null ? t`Open for` : t`Time to resolve`,
-      value: durationText((resolvedAtMs ?? nowMs) - openedAtMs),
+      value: durationText(lastedMs(knowledge, incident, nowMs)),
       beside: t`severity ${severity}; ${hasHurt ? t`an SLO was affected` : t`no SLO alarm`}`,
     },
     {

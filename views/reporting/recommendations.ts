@@ -2,9 +2,10 @@ import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { countedText, durationText } from '../../model/text.ts';
-import { incidentCause, incidentDecisions, incidentLocationKey } from '../query/similar-incidents.ts';
+import { incidentCause, incidentLocationKey } from '../query/similar-incidents.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { causeText } from '../short-descriptions.ts';
+import { repairsOf } from './repairs.ts';
 
 /** A long-term change that would have shortened some incidents. */
 export interface Recommendation {
@@ -51,8 +52,8 @@ export function longTermRecommendations(
 function lossesOf(knowledge: Knowledge, incident: Incident, untilMs: number): Loss[] {
   const { id, openedAtMs, resolvedAtMs } = incident;
   const endMs = Math.min(resolvedAtMs ?? untilMs, untilMs);
-  const waits = incidentDecisions(knowledge, incident).flatMap(({ approval, outcome, plan }) => {
-    if (approval === null || outcome?.result !== 'succeeded') return [];
+  const waits = repairsOf(knowledge, [incident]).helped.flatMap(({ approval, plan }) => {
+    if (approval === null) return [];
     const ms = (approval.answers.at(-1)?.atMs ?? approval.atMs) - approval.requestedAtMs;
     return {
       id,

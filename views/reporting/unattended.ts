@@ -52,7 +52,7 @@ function changeRow(knowledge: Knowledge, decision: Decision): AnswerRow {
 }
 
 /** Only the first plan of each incident, because the later ones might not have been needed. */
-function wouldRunAloneRows({ decisions, incidents }: Knowledge, fromMs: number): AnswerRow[] {
+export function wouldRunAloneRows({ decisions, incidents }: Knowledge, fromMs: number): AnswerRow[] {
   const rows = new Map<string, AnswerRow>();
   for (const { id, plan, verdict } of decisions.values()) {
     const alone = verdict?.wouldRunAlone;

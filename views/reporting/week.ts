@@ -1,10 +1,7 @@
-import { isRequestIncident } from '../../agent/knowledge/incident-queries.ts';
+import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
-import type { Incident } from '../../model/incident.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
-import { isPatchPlan } from '../../model/plan.ts';
-import { isAttempt } from '../../model/plans/written-steps.ts';
 import { countedText, durationText, timeZone } from '../../model/text.ts';
 import { weekMs } from '../../model/time.ts';
 import { alertHygiene } from '../alert-hygiene.ts';
@@ -12,9 +9,10 @@ import type { AnswerRow } from '../answers/answer-parts.ts';
 import { whatBreaksNext } from '../breaks-next/breaks-next.ts';
 import { breaksNextReportRows } from '../breaks-next/text.ts';
 import { outstandingChangeRows } from '../outstanding.ts';
-import { incidentDecisions } from '../query/similar-incidents.ts';
 import { securityExposureSummary } from './exposure.ts';
+import { groupFaults } from './faults.ts';
 import { longTermRecommendations, type Recommendation } from './recommendations.ts';
+import { repairsOf } from './repairs.ts';
 import { capacitySavings } from './savings.ts';
 import { dayAndTimeText, nonEmptySections, type ReportSheet } from './sheet.ts';
 
@@ -67,30 +65,23 @@ export function weeklyReport(knowledge: Knowledge, clusterId: string, nowMs: num
 
 function weekUntil(knowledge: Knowledge, untilMs: number) {
   const fromMs = untilMs - weekMs;
-  const incidents = [...knowledge.incidents.values()]
-    .filter((one) => !isRequestIncident(one))
-    .filter(({ openedAtMs, resolvedAtMs }) => openedAtMs <= untilMs && (resolvedAtMs ?? untilMs) > fromMs)
-    .filter(({ resolution }) => resolution !== 'merged')
-    // Skip incidents that were opened only to request approval for a patch rollout.
-    .filter((one) => !incidentDecisions(knowledge, one).some(({ plan }) => isPatchPlan(plan)))
-    .map((one) => ({ ...one, openedAtMs: Math.max(fromMs, one.openedAtMs) }));
-  const isRemediated = (one: Incident) =>
-    incidentDecisions(knowledge, one).some(
-      ({ outcome, plan }) =>
-        outcome?.result === 'succeeded' &&
-        outcome.verifiedBy !== 'readiness' &&
-        outcome.atMs <= untilMs &&
-        isAttempt(plan),
-    );
-  const durationMs = incidents.reduce(
-    (sum, one) => sum + Math.min(one.resolvedAtMs ?? untilMs, untilMs) - one.openedAtMs,
+  const faults = groupFaults(
+    knowledge,
+    [...knowledge.incidents.values()].filter(
+      ({ openedAtMs, resolvedAtMs }) => openedAtMs <= untilMs && (resolvedAtMs ?? untilMs) > fromMs,
+    ),
+  );
+  const incidents = faults.flat().map((one) => ({ ...one, openedAtMs: Math.max(fromMs, one.openedAtMs) }));
+  const durationMs = faults.reduce(
+    (sum, [root]) =>
+      sum + Math.min(root.resolvedAtMs ?? untilMs, untilMs) - Math.max(fromMs, incidentStartMs(knowledge, root)),
     0,
   );
   return {
-    count: incidents.length,
+    count: faults.length,
     lasted: durationMs === 0 ? term('none') : durationText(durationMs),
-    mended: incidents.filter(isRemediated).length,
-    called: incidents.filter(({ id }) => knowledge.calls.has(id)).length,
+    mended: faults.filter((all) => repairsOf(knowledge, all, untilMs).helped.length > 0).length,
+    called: faults.filter((all) => all.some(({ id }) => knowledge.calls.has(id))).length,
     advice: longTermRecommendations(knowledge, incidents, untilMs),
   };
 }

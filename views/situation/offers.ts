@@ -1,12 +1,12 @@
-import { whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
-import { silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { explainRemediationBlock } from '../../agent/knowledge/blocked-by.ts';
 import {
   canOverrideIncident,
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../../agent/knowledge/blocks.ts';
+import { silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
 import { t } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -56,7 +56,7 @@ export function canOfferAgain(sources: SituationSources, decision: Decision): bo
   const { knowledge, inventory = null, nowMs } = sources;
   const { incidentId, footprint } = decision.plan;
   if (whyNotOfferedAgain(knowledge, inventory, decision) !== null) return false;
-  const isHeld = Object.keys(footprint.targets).some((key) => (knowledge.holds.get(key)?.untilMs ?? 0) > nowMs);
+  const isHeld = knowledge.holds.entries().some(([key, { untilMs }]) => key in footprint.targets && untilMs > nowMs);
   if (isHeld || knowledge.paused !== null || silencedUntilMs(knowledge, incidentId) > nowMs) return false;
   return denialsOf(sources, decision).every(({ rule }) => rule === 'approval');
 }

@@ -1,4 +1,3 @@
-import { chooserOf } from '../../model/plans/chooser.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -24,6 +23,7 @@ import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
+import { chooserOf } from '../../model/plans/chooser.ts';
 import { hasTemplate } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';

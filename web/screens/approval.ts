@@ -54,11 +54,11 @@ export function answerDialogs(card: ApprovalCard, change: Html | null, key = (_l
   const subject = approvalSubjectId(incidentId, id);
   // A log line or a model's sentence could talk an approver round, so neither stands beside the button.
   const binding = rows.filter((row) => !['impact', 'why', 'log', 'earlier', 'expect', 'waiting'].includes(row.key));
-  const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="\\s*${confirmationPattern(subject)}\\s*" autocapitalize="characters" autocomplete="off"></label>`;
+  const typed = html`<label>${t`Type ${subject} to approve`}<input required pattern="\s*${confirmationPattern(subject)}\s*" autocapitalize="characters" autocomplete="off"></label>`;
   return commands.flatMap(({ kind, label, planHash }) => {
     if (planHash === undefined) return [];
     const approves = kind === 'approve';
-    return ({
+    return {
       id: `${kind}-${id}-${planHash}`,
       label,
       key: key(approves ? 'A' : 'R'),
@@ -69,6 +69,6 @@ export function answerDialogs(card: ApprovalCard, change: Html | null, key = (_l
 <p><small>${t`Your answer applies only to plan ${planHash.slice(0, 6)} of ${id}. If the plan or a check changes, it is withdrawn.`}</small></p>${approves ? typed : reasonInputHtml('reason')}`,
       path: `/v1/approvals/${id}/answer`,
       sends: { answer: approves ? 'approve' : 'deny', planHash },
-    });
+    };
   });
 }

@@ -31,7 +31,9 @@ export function auditScreen({ agent, query, about }: WebScreenProps): Html | nul
       .take(to - from)
       .filter(({ seq }) => seq < to)
       .toArray();
-    const incidentIds = new Map(batch.map(({ seq, record }) => [seq, 'incidentId' in record ? record.incidentId : null]));
+    const incidentIds = new Map(
+      batch.map(({ seq, record }) => [seq, 'incidentId' in record ? record.incidentId : null]),
+    );
     const wanted = auditRows(batch, { sinceMs: 0, all }).filter(({ seq, id, who, what, target, result }) =>
       matchesSearch([id, incidentIds.get(seq), who, what, target, result].join(' '), about),
     );

@@ -1,4 +1,3 @@
-import { muteView } from '../../views/notifications.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -102,18 +101,6 @@ const ownerText = (name: string): string =>
   name.startsWith('token:')
     ? t`Acknowledged with the API token "${name.slice('token:'.length)}".`
     : t`${name} is on it.`;
-
-/** Says that an incident is muted, since its quiet could be taken for recovery. */
-export function muteHtml({ knowledge, nowMs }: WebScreenProps, id: IncidentId): Html | null {
-  const incident = knowledge.incidents.get(id);
-  const mute = incident && muteView(knowledge, incident, nowMs);
-  if (!mute) return null;
-  const until = formatTimeOfDay(mute.untilMs);
-  const text = mute.repairs
-    ? t`${id} is muted until ${until}: no pages and no repairs.`
-    : t`${id} is muted until ${until}: no pages, but repairs go on.`;
-  return html`<p class="warning"><a href="/stories/${id}#open-resume-${id}">${text}</a></p>`;
-}
 
 export function ownButton(id: IncidentId, key: string): Html {
   return dialogButton({

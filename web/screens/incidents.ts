@@ -1,4 +1,3 @@
-import { incidentStartMs } from '../../views/agent-api.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
@@ -7,7 +6,7 @@ import { t, term, translated } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
-import { afterRepairLines, isWorthKeeping, recallAll } from '../../views/agent-api.ts';
+import { afterRepairLines, incidentStartMs, isWorthKeeping, recallAll } from '../../views/agent-api.ts';
 import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
@@ -23,7 +22,7 @@ import { incidentTitle } from '../../views/situation/titles.ts';
 import type { NextStep } from '../../views/situation/types.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { briefLinkHtml } from './brief.ts';
-import { muteHtml, ownButton, ownerHtml, stepCards } from './cards.ts';
+import { ownButton, ownerHtml, stepCards } from './cards.ts';
 import { suspectChangesSection } from './changes.ts';
 import { muteButtons } from './paging.ts';
 import {
@@ -63,7 +62,10 @@ export function incidentListScreen({ knowledge: recent, about }: WebScreenProps)
         ? ['other', t`unresolved`]
         : [
             'held',
-            appendIncidentResolution(t`resolved after ${coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one))}`, one),
+            appendIncidentResolution(
+              t`resolved after ${coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one))}`,
+              one,
+            ),
           ];
     return html`<span><time>${formatTimeOfDay(one.openedAtMs).slice(0, 5)}</time> ${incidentLink(knowledge, one)} <small>${one.id}</small></span><span class="state ${tone}">${end}</span>`;
   };
@@ -108,7 +110,7 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
   return html`${lead}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
-${isOpen ? sectionHtml(t`Intervene`, html`${muteHtml(props, incident.id)}<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
+${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;
 }
 

@@ -1,10 +1,10 @@
-import { incidentStartMs } from '../../views/agent-api.ts';
-import { muteHtml } from './cards.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';
 import { dayMs, hourMs } from '../../model/time.ts';
+import { incidentStartMs } from '../../views/agent-api.ts';
 import { nothingBreaksText } from '../../views/breaks-next/text.ts';
+import { isMuted } from '../../views/commands/hold-back.ts';
 import { diskWarnings, forecastsView } from '../../views/forecasts.ts';
 import { type Html, html } from '../../views/html/html.ts';
 import { type TimelineRow, timelineChart } from '../../views/html/timeline-chart.ts';
@@ -14,6 +14,7 @@ import { currentRolloutView } from '../../views/rollout.ts';
 import { completedActionText } from '../../views/short-descriptions.ts';
 import { isMinorProblem } from '../../views/situation/situation.ts';
 import { shownStartMs } from '../../views/situation/text.ts';
+import type { AgentProblem } from '../../views/situation/types.ts';
 import { workPanels } from '../../views/work/panels.ts';
 import { isAllWorkGood, missingSliText, unmeasuredText } from '../../views/work/text.ts';
 import { overviewWorkloads } from '../../views/work/workloads.ts';
@@ -54,7 +55,7 @@ export function webHomeScreen(props: WebScreenProps): Html {
     .filter(([, { untilMs }]) => untilMs > nowMs)
     .map(([entity, { untilMs, why }]) => ({ entity, untilMs, why: renderForDisplay(why) }));
   const notes = [
-    ...situation.agentProblems.filter(isMinorProblem).map(({ text }) => text),
+    ...situation.agentProblems.filter((one) => !leads(props, one)).map(({ text }) => text),
     ...(status.policyWarnings ?? []).slice(0, 3).map((warning) => t`policy warning: ${warning}`),
   ];
   const panels = workPanels({ knowledge, status, nowMs, inventory: agent.inventory() });
@@ -63,10 +64,9 @@ export function webHomeScreen(props: WebScreenProps): Html {
   const unlisted = { ...status, applications: status.applications?.filter(({ name }) => !isListed(name)) ?? [] };
   const gaps = [unmeasuredText(unlisted), missingSliText(status)].flatMap((text) => (text ? html`<p>${text}</p>` : []));
   const work = workloads.length + gaps.length === 0 ? null : html`${workloadsHtml(workloads)}${gaps}`;
-  const muted = [...new Set(situation.causes.flatMap(({ incidentIds }) => incidentIds))].flatMap((id) => muteHtml(props, id) ?? []);
   const warn = (text: string) => html`<p class="warning">${text}</p>`;
   return html`${summaryHeadline(props, warnings.length + notes.length > 0 || workloads.some(({ health }) => health !== 'ok'))}
-${warnings.map(warn)}${muted.slice(0, rowsMax)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
+${warnings.map(warn)}${situationHtml(props, workHtml(panels.slice(0, 1)))}${notes.map(warn)}${sectionHtml(t`Work`, work)}${workHtml(panels.slice(1))}${rolloutSection(rollout)}${outstandingSection(props)}
 <div class="columns" id="day"><div>${sectionHtml(t`The last 24 hours`, lastDay(props))}${sectionHtml(t`What the agent did`, recentActions(props))}</div>
 <div>${sectionHtml(t`Coming up`, listHtml(coming.length === 0 ? [nothingBreaksText(status.predictionHorizonMs)] : coming.slice(0, rowsMax), 'rows'))}${omittedCountHtml(coming, rowsMax)}
 ${sectionHtml(t`Service objectives`, objectives(props))}${holdsSection(holds, nowMs)}</div></div>`;
@@ -92,9 +92,16 @@ function summaryHeadline({ agent, situation, status }: WebScreenProps, isWarned:
   return html`${headlineHtml(isHealthy ? t`All is well.` : t`No incident is open.`)}<p class="lead">${lastUpdate}</p>`;
 }
 
-function warningsOf({ agent, situation }: WebScreenProps): string[] {
+/** Whether a problem stands above the situation. A mute does, because its quiet could be taken for recovery. */
+function leads({ situation, knowledge, nowMs }: WebScreenProps, problem: AgentProblem): boolean {
+  if (problem.kind !== 'paging') return !isMinorProblem(problem);
+  return situation.causes.some(({ incidentId }) => isMuted(knowledge, incidentId, nowMs));
+}
+
+function warningsOf(props: WebScreenProps): string[] {
+  const { agent, situation } = props;
   return [
-    ...situation.agentProblems.filter((one) => !isMinorProblem(one)).map(({ text }) => text),
+    ...situation.agentProblems.filter((one) => leads(props, one)).map(({ text }) => text),
     ...agent.sources().flatMap(({ name, state }) => (state === 'silent' ? t`${name} has stopped reporting.` : [])),
   ];
 }
@@ -111,7 +118,10 @@ function lastDay({ knowledge, nowMs }: WebScreenProps): Html {
       what: incidentLink(knowledge, one),
       spans: [[Math.max(fromMs, one.openedAtMs), one.resolvedAtMs ?? nowMs]],
       tone: one.resolvedAtMs === null ? 'other' : 'held',
-      duration: one.resolvedAtMs === null ? t`unresolved` : coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one)),
+      duration:
+        one.resolvedAtMs === null
+          ? t`unresolved`
+          : coarseDurationText(one.resolvedAtMs - incidentStartMs(knowledge, one)),
     }),
   );
   return html`${timelineChart(rows, fromMs, nowMs)}${omittedCountHtml(all, rowsMax)}`;

@@ -88,7 +88,9 @@ export function matchesSearch(text: string, about: string): boolean {
 
 /** Says that a search has found nothing; null without a search, or if it has a result. */
 export function noMatchHtml(about: string, foundCount: number): Html | null {
-  return about === '' || foundCount > 0 ? null : html`<p class="pager" id="no-match">${t`Nothing matches "${about}".`}</p>`;
+  return about === '' || foundCount > 0
+    ? null
+    : html`<p class="pager" id="no-match">${t`Nothing matches "${about}".`}</p>`;
 }
 
 /** Says how many items a truncated list omits; null if it is complete. */

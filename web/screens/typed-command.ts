@@ -1,23 +1,26 @@
-import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
-import { rolloutOfApproval } from '../../views/approvals.ts';
-import { waitingDecisions } from '../../views/current-decisions.ts';
-import type { SituationApi } from '../../views/situation/sources.ts';
-import { answerDialogs } from './approval.ts';
-import { rolloutPlanHtml } from './rollout.ts';
 import { entityKey } from '../../model/entity.ts';
 import { t, translated } from '../../model/messages/language.ts';
 import type { Proposal } from '../../model/plans/proposal.ts';
 import type { AgentApi, AgentStatus } from '../../views/agent-api.ts';
+import { approvalCardOf } from '../../views/approval-card/approval-card.ts';
+import { rolloutOfApproval } from '../../views/approvals.ts';
 import { declaredActionUsage } from '../../views/commands/order.ts';
 import { parseCommandLine, type UnderstoodLine } from '../../views/commands/parse.ts';
 import { httpRequestOf } from '../../views/commands/request.ts';
 import { commandNamed, commandsOf, usageOf } from '../../views/commands/table.ts';
+import { waitingDecisions } from '../../views/current-decisions.ts';
 import { type Html, html } from '../../views/html/html.ts';
+import type { SituationApi } from '../../views/situation/sources.ts';
 import { dialogForm } from '../dialog.ts';
+import { answerDialogs } from './approval.ts';
+import { rolloutPlanHtml } from './rollout.ts';
 import { listHtml } from './screen.ts';
 
 /** The reply to a command typed in place of a question; null for a question. A write only gets its dialog here. */
-export function typedCommandReply(agent: AgentApi & SituationApi, text: string): { dialog: string } | { result: string } | null {
+export function typedCommandReply(
+  agent: AgentApi & SituationApi,
+  text: string,
+): { dialog: string } | { result: string } | null {
   // A line that begins like a reading command, such as "why is orders late", is for the investigator.
   if (commandNamed(text.split(' ')[0]!.toLowerCase())?.type === null) return null;
   const { knowledge, inventory, nowMs } = agent.queryContext();
@@ -76,7 +79,8 @@ export function commandListHtml({ declaredActions = [] }: AgentStatus): Html {
   const declared = declaredActions.map(
     (action) => html`<code>${declaredActionUsage(action)}</code><span>${action.workload}</span>`,
   );
-  const rows = commandsOf('web')
-    .map((entry) => html`<code>${usageOf(entry)}</code><span>${translated(entry.summary)}</span>`);
+  const rows = commandsOf('web').map(
+    (entry) => html`<code>${usageOf(entry)}</code><span>${translated(entry.summary)}</span>`,
+  );
   return html`<details id="commands"><summary>${t`Commands that you can type here`}</summary>${listHtml([...rows, ...declared], 'rows')}</details>`;
 }

@@ -1,13 +1,12 @@
-import { requesterOfRepeat, whyNotOfferedAgain } from './offered-again.ts';
-import { dropCurrent } from '../decide.ts';
-import type { Approval } from '../../../model/plans/approval.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
+import type { Approval } from '../../../model/plans/approval.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
 import { isLeftOutCheck } from '../../../model/plans/state-after.ts';
-import { type Statement, statement } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
 import { withMissingApprover, withOwnUnblock } from '../../guard/approval-need.ts';
 import { requestApproval } from '../../guard/approvals.ts';
@@ -18,12 +17,14 @@ import { silencedUntilMs } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import type { StepLog } from '../../step-log.ts';
 import { candidateOf } from '../candidate.ts';
+import { dropCurrent } from '../decide.ts';
 import { effectKeyOf } from '../plan-effects.ts';
 import { incidentPlanningOf } from '../planner-state.ts';
 import { discardUnreliableRehearsal } from '../rehearsal/stale-rehearsal.ts';
 import { askTwin, twinAnswerTo, twinTimeoutMs } from '../rehearsal/twin-requests.ts';
 import { situationOf } from '../situation.ts';
 import { applyVetoes } from '../vetoes/veto-table.ts';
+import { requesterOfRepeat, whyNotOfferedAgain } from './offered-again.ts';
 import { replaceOffers } from './one-offer.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { openRequestIncident, requestIncidentOf } from './request-incident.ts';
@@ -218,11 +219,13 @@ function decideAgain(agent: AgentStateForProposals, log: StepLog, unnumbered: Pl
     planning.current = plan.decisionId;
   } else proposals.open.add(plan.decisionId);
   const reply = proposals.keptReplies.get(incidentId);
-  if (reply?.decisionId === decisionId) proposals.keptReplies.set(incidentId, { ...reply, decisionId: plan.decisionId });
+  if (reply?.decisionId === decisionId)
+    proposals.keptReplies.set(incidentId, { ...reply, decisionId: plan.decisionId });
   const approval = { ...requestApproval(plan, verdict, nowMs), ...requesterOfRepeat(earlier.approval!, by) };
   log.note(plan, verdict, withMissingApprover(withOwnUnblock(approval, plan, guard.policy), guard.policy));
   planner.sloLostAtPlanMs.set(plan.decisionId, agent.analysis.slo.lostMs);
-  return resultOf(agent, plan, verdict, plan.decisionId);
+  const message = templated(phrase('the repair of {0} has been offered again as {1}'), decisionId, plan.decisionId);
+  return { ...resultOf(agent, plan, verdict, plan.decisionId), message };
 }
 
 /** Whether an earlier plan is for the same incident. All that were proposed without one count together. */

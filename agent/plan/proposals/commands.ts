@@ -1,4 +1,3 @@
-import { closedRequestOf, whyNotOfferedAgain } from './offered-again.ts';
 import type { AgentCommand, CommandRequest, CommandResult, ProposalCommand } from '../../../model/command.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -8,6 +7,7 @@ import { submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, proposalContext } from './context.ts';
 import { listMoves } from './list-moves.ts';
+import { closedRequestOf, whyNotOfferedAgain } from './offered-again.ts';
 import { submitPatchProposal } from './patch-proposal.ts';
 import { isProposalRefusal, type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import type { AgentStateForProposals } from './scope.ts';

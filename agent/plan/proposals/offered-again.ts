@@ -28,7 +28,8 @@ function decisionsOf({ incidents, decisions }: Knowledge, id: IncidentId): Decis
 
 /** The named decision, or the latest rejected or expired one of the named incident. */
 export function closedRequestOf(knowledge: Knowledge, id: DecisionId | IncidentId): Decision | ProposalRefusal {
-  const found = knowledge.decisions.get(id as DecisionId) ?? decisionsOf(knowledge, id as IncidentId).findLast(isClosedRequest);
+  const found =
+    knowledge.decisions.get(id as DecisionId) ?? decisionsOf(knowledge, id as IncidentId).findLast(isClosedRequest);
   return found ?? nothingToOffer(id);
 }
 
@@ -54,7 +55,8 @@ export function whyNotOfferedAgain(
   const explain = (other: Decision) => statement('command', { command: `homeostat why ${other.id}` });
   // Only the latest answer to a repair counts, or an earlier request would be a way round a later rejection.
   const later = all.findLast(
-    (other) => numberOf(other) > numberOf(decision) && wasOffered(other) && writtenTextOf(other.plan) === writtenTextOf(plan),
+    (other) =>
+      numberOf(other) > numberOf(decision) && wasOffered(other) && writtenTextOf(other.plan) === writtenTextOf(plan),
   );
   if (later !== undefined) {
     const message = templated(phrase('the repair of {0} has been offered again as {1}'), id, later.id);
@@ -80,7 +82,10 @@ const isUnderWay = ({ plan, approval, actions, outcome }: Decision): boolean =>
  * Who may not approve a plan that is offered again. To take back one's own answer, or to give a late one, is no proposal,
  * so the earlier requester stays. To overrule someone else is one, so it needs a second person.
  */
-export function requesterOfRepeat(earlier: Approval, by: Operator): Pick<Approval, 'requestedBy' | 'excludesRequester'> {
+export function requesterOfRepeat(
+  earlier: Approval,
+  by: Operator,
+): Pick<Approval, 'requestedBy' | 'excludesRequester'> {
   const { requestedBy = null, excludesRequester, answers, why } = earlier;
   if (excludesRequester) return { requestedBy, excludesRequester };
   const refuserId =

@@ -125,7 +125,8 @@ function checkPolicy(
   try {
     const { path, text } = readFileArgument(io, config.policy);
     const parsed = parsePolicy(text, path, customActionDefinitions(config.actions));
-    if (!parsed.ok) return failed(t`${parsed.problems.length} validation errors`, `homeostat policy lint ${shellQuote(path)}`);
+    if (!parsed.ok)
+      return failed(t`${parsed.problems.length} validation errors`, `homeostat policy lint ${shellQuote(path)}`);
     const { policy } = parsed;
     const says = t`${policy.name}, mode ${term(policy.mode)}, ${policy.rules.length} rules`;
     return {

@@ -8,6 +8,7 @@ export const reportCommands: readonly CliCommandEntry[] = [
     summary: phrase('Write a report: on the last day, on one incident, a shift "handover", or the "week"'),
     options: [
       sinceOption,
+      ['--all', phrase('print the whole report instead of one screen: also the timelines and the evidence')],
       [
         '--period <name>',
         phrase('day or week; the weekly report includes the savings from capacity planning'),

@@ -1,5 +1,7 @@
 import type { Knowledge } from '../../../agent/knowledge/knowledge.ts';
+import type { Incident } from '../../../model/incident.ts';
 import { t, term } from '../../../model/messages/language.ts';
+import { isAttempt } from '../../../model/plans/written-steps.ts';
 import { dateTimeText, durationText } from '../../../model/text.ts';
 import { type Html, html } from '../../../views/html/html.ts';
 import { type KeyFigure, renderHtmlReport } from '../../../views/html/html-report.ts';
@@ -10,23 +12,30 @@ import {
   incidentTimelines,
 } from '../../../views/html/incident-timeline.ts';
 import { investigationSection } from '../../../views/html/investigation-section.ts';
-import type { ChartTone } from '../../../views/html/line-chart.ts';
 import { timelineChart } from '../../../views/html/timeline-chart.ts';
+import { incidentDecisions } from '../../../views/query/similar-incidents.ts';
 import { type IncidentReport, loginCountsText } from '../../../views/report.ts';
-import { faultLineText } from '../../../views/reporting/faults.ts';
+import { faultLineText, isFault, lastedMs } from '../../../views/reporting/faults.ts';
+import { repairsOf } from '../../../views/reporting/repairs.ts';
 import { reportSectionHtml } from '../../../views/reporting/sheet.ts';
+import { incidentTitle } from '../../../views/situation/titles.ts';
 
 /** Renders the HTML report on incidents: a summary, a to-do list, and each incident's timeline. */
 export function incidentsReportHtml(
   knowledge: Knowledge,
   { madeAtMs, faults, unattended, todo, incidents, alerts, logins }: IncidentReport['data'],
+  headline: string,
 ): string {
   const ids = new Set<string>(incidents.map(({ incident }) => incident.id));
   const timelines = incidentTimelines(knowledge, madeAtMs).filter(({ id }) => ids.has(id));
   return renderHtmlReport({
     crumbs: [t`Homeostat report`, dateTimeText(madeAtMs)],
-    answer: headlineOf(timelines),
-    figures: timelines.length === 0 ? [] : figuresOf(timelines, madeAtMs),
+    answer: headline,
+    figures: figuresOf(
+      knowledge,
+      incidents.map(({ id }) => knowledge.incidents.get(id)!),
+      madeAtMs,
+    ),
     body: [
       ...listSection(
         t`Faults`,
@@ -43,25 +52,24 @@ export function incidentsReportHtml(
   });
 }
 
-function headlineOf(timelines: readonly IncidentTimeline[]): string {
-  const open = timelines.filter(({ toMs }) => toMs === null).length;
-  if (timelines.length === 0) return t`Nothing went wrong.`;
-  if (timelines.length === 1)
-    return open === 0 ? t`${timelines[0]!.title}; it is resolved.` : t`${timelines[0]!.title}; it is still open.`;
-  return t`${timelines.length} incidents, ${open === 0 ? t`all resolved` : t`${open} still open`}.`;
-}
-
-function figuresOf(timelines: readonly IncidentTimeline[], nowMs: number): KeyFigure[] {
-  const durationMs = ({ fromMs, toMs }: IncidentTimeline) => (toMs ?? nowMs) - fromMs;
-  const longest = timelines.reduce((a, b) => (durationMs(b) > durationMs(a) ? b : a));
-  const moments = timelines.flatMap((incidentTimeline) => incidentTimeline.events);
-  const count = (tone: ChartTone) => moments.filter((moment) => moment.tone === tone).length;
+function figuresOf(knowledge: Knowledge, incidents: readonly Incident[], nowMs: number): KeyFigure[] {
+  const faults = incidents.filter((one) => isFault(knowledge, one));
+  const [longest] = faults.toSorted((a, b) => lastedMs(knowledge, b, nowMs) - lastedMs(knowledge, a, nowMs));
+  if (longest === undefined) return [];
+  const { ran, helped } = repairsOf(knowledge, faults);
+  const unrun = faults
+    .flatMap((one) => incidentDecisions(knowledge, one))
+    .filter(({ plan, actions }) => actions.size === 0 && isAttempt(plan));
   return [
-    { of: t`Longest incident`, value: durationText(durationMs(longest)), beside: longest.title },
+    {
+      of: t`Longest incident`,
+      value: durationText(lastedMs(knowledge, longest, nowMs)),
+      beside: incidentTitle(knowledge, longest),
+    },
     {
       of: t`Plans that ran`,
-      value: count('acted') === 0 ? term('none') : t`${count('held')} of ${count('acted')} helped`,
-      beside: t`${moments.filter(({ isNotDone }) => isNotDone).length} did not run`,
+      value: ran.length === 0 ? term('none') : t`${helped.length} of ${ran.length} helped`,
+      beside: t`${unrun.length} did not run`,
     },
   ];
 }

@@ -1,23 +1,38 @@
 import { extname, resolve } from 'node:path';
 import { writePrivateFile } from '../../../config/private-file.ts';
 import { t } from '../../../model/messages/language.ts';
+import { shellQuote } from '../../../model/strings/shell-quote.ts';
 import { recallSince } from '../../../views/agent-api.ts';
 import type { Investigator } from '../../../views/answers/investigator.ts';
 import { type InvestigationLookup, ownerReadAccess } from '../../../views/investigation.ts';
 import { recallWithSimilar } from '../../../views/query/similar-incidents.ts';
-import { buildIncidentReport } from '../../../views/report.ts';
+import { buildIncidentReport, reportSources } from '../../../views/report.ts';
 import { onCallHandoverReport, onCallShiftMs } from '../../../views/reporting/handover.ts';
 import {
   type IncidentSheetInput,
   incidentHtmlReport,
   incidentSummaryReport,
 } from '../../../views/reporting/incident-sheet.ts';
+import {
+  incidentReportScreen,
+  periodReportScreen,
+  type ReportScreen,
+  reportScreenLines,
+} from '../../../views/reporting/report-screen.ts';
 import { type ReportSheet, reportSheetHtml, reportSheetMarkdown } from '../../../views/reporting/sheet.ts';
 import { weeklyReport } from '../../../views/reporting/week.ts';
 import { loadConfig } from '../../config-file.ts';
 import { parseIncidentIdArgument } from '../../ids.ts';
 import { withLocalInvestigator } from '../../investigations.ts';
-import { type CliIo, type CliOptions, exitCodes, notFoundError, textOption, usageError } from '../../io.ts';
+import {
+  type CliIo,
+  type CliOptions,
+  exitCodes,
+  notFoundError,
+  textLayoutOf,
+  textOption,
+  usageError,
+} from '../../io.ts';
 import { sinceOptionStartMs } from '../../since.ts';
 import { incidentsReportHtml } from './incident-report.ts';
 
@@ -36,7 +51,13 @@ export async function reportCommand(io: CliIo, args: readonly string[], options:
   const text = await withLocalInvestigator(io, config, (investigator, knowledge) => {
     const known = { knowledge, clusterId: config.cluster.id, nowMs: io.nowMs() };
     const fromMs = (since: string) => sinceOptionStartMs(io, { since, ...options });
-    return writersOf(about, known, investigator, fromMs)[format]().trimEnd();
+    const { screen, ...writers } = writersOf(about, known, investigator, fromMs);
+    // A file, or a format that was asked for by name, is not read on a screen.
+    const isWhole = options.all === true || out !== null || io.json || options.format !== undefined;
+    if (isWhole || screen === undefined) return writers[format]().trimEnd();
+    const since = textOption(options, 'since');
+    const all = shellQuote(['homeostat', 'report', ...args.slice(0, 1), ...(since ? ['--since', since] : []), '--all']);
+    return reportScreenLines(screen(), textLayoutOf(io), all).join('\n');
   });
   if (out === null) io.out(text);
   else {
@@ -57,7 +78,7 @@ function aboutOf(named: string | undefined, period: string | null): string | und
 
 const formats = ['html', 'md', 'json'] as const;
 type Format = (typeof formats)[number];
-type Writers = Readonly<Record<Format, () => string>>;
+type Writers = Readonly<Record<Format, () => string>> & { readonly screen?: () => ReportScreen };
 
 const json = (data: object) => JSON.stringify(data, null, 2);
 
@@ -81,13 +102,14 @@ function writersOf(
     );
   if (about === undefined) {
     const knowledge = since('24h');
-    const { data, markdown } = buildIncidentReport(knowledge, {
-      only: null,
-      fromMs: fromMs('24h'),
-      nowMs,
-      investigationOf,
-    })!;
-    return { html: () => incidentsReportHtml(knowledge, data), md: () => markdown, json: () => json(data) };
+    const whole = () => buildIncidentReport(knowledge, { only: null, fromMs: fromMs('24h'), nowMs, investigationOf })!;
+    const screen = () => periodReportScreen(reportSources(knowledge, nowMs, investigationOf), fromMs('24h'));
+    return {
+      screen,
+      html: () => incidentsReportHtml(knowledge, whole().data, screen().headline),
+      md: () => whole().markdown,
+      json: () => json(whole().data),
+    };
   }
   const only = parseIncidentIdArgument(about);
   const knowledge = recallWithSimilar(known.knowledge, only);
@@ -98,6 +120,7 @@ function writersOf(
   const sheet = incidentSummaryReport(reportInput);
   const { data, markdown } = buildIncidentReport(knowledge, { only, fromMs: 0, nowMs, sheet, investigationOf })!;
   return {
+    screen: () => incidentReportScreen(reportSources(knowledge, nowMs, investigationOf), incident),
     html: () => incidentHtmlReport(reportInput),
     md: () => markdown,
     json: () => json({ ...data, story: sheet, ...annex }),

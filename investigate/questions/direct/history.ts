@@ -1,9 +1,9 @@
-import type { Incident } from '../../../model/incident.ts';
 import { explainDecisionBlocks, explainIncidentBlocks } from '../../../agent/knowledge/blocked-by.ts';
 import type { Decision } from '../../../agent/knowledge/knowledge.ts';
 import { owningTeamOf } from '../../../agent/monitor/domains.ts';
 import { isSameRelease } from '../../../model/changes/versions.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Incident } from '../../../model/incident.ts';
 import { formatOperatorId } from '../../../model/messages/en/format.ts';
 import { t, term } from '../../../model/messages/language.ts';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
@@ -199,7 +199,11 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
   // What ran before an incident was planned for another one.
   const own = askedDecisions(incident ? { ...query, reference: null, backMs: Infinity } : query)
     .filter((one) => !isDeploy && one.actions.size > 0)
-    .map((one) => ({ atMs: Math.min(nowMs, ...one.intendedAtMs.values()), id: one.id, text: t`the agent ran ${decisionName(one)}` }))
+    .map((one) => ({
+      atMs: Math.min(nowMs, ...one.intendedAtMs.values()),
+      id: one.id,
+      text: t`the agent ran ${decisionName(one)}`,
+    }))
     .filter(({ atMs }) => incident === undefined || isInPeriod(atMs));
   const details = [...(actions !== null && own.length > 0 ? [] : byOthers), ...own]
     .toSorted((a, b) => b.atMs - a.atMs)
@@ -211,7 +215,9 @@ export function answerChanges(query: RecordQuery): DirectAnswer {
         : t`${what} (${roughDuration(nowMs - atMs)} ago)`,
     }));
   if (details.length === 0 && incident)
-    return { answer: t`No such change to ${subjectText(query)} is recorded in the ${periodText(query)} before ${incident.id}.` };
+    return {
+      answer: t`No such change to ${subjectText(query)} is recorded in the ${periodText(query)} before ${incident.id}.`,
+    };
   if (details.length === 0)
     return { answer: t`No such change to ${subjectText(query)} is recorded in the last ${periodText(query)}.` };
   return {

@@ -5,14 +5,17 @@ import { minuteMs } from '../../../../model/time.ts';
 import { parseScenario } from '../../../../sim/scenario.ts';
 import { auditRows } from '../../../../views/audit.ts';
 import { nextSteps, stepOfDecision } from '../../../../views/situation/steps.ts';
-import { ProposalRun, proposer, untriggeredPlaybooks } from '../../../campaign/proposal-run.ts';
+import { ProposalRun, parseProposedStep, proposer, untriggeredPlaybooks } from '../../../campaign/proposal-run.ts';
 import { simAgentFiles } from '../../../investigations/simulated.ts';
 
 const [maria, ben] = ['unix:oncall', 'token:local'];
 const worker = { kind: 'instance', id: 'worker-3' } as const;
 
 /** A worker has crashed. By default, the rules' restart D-1 waits for approval. */
-function crashed(changes: Partial<Policy> = {}, files: typeof untriggeredPlaybooks = simAgentFiles) {
+function crashed(
+  changes: Partial<Policy> = {},
+  files: Pick<typeof simAgentFiles, 'playbooks' | 'policy'> = simAgentFiles,
+) {
   const fault = '{ at: 2m, kind: instance-crash, target: worker-3 }';
   const text = `{ version: 1, name: t, duration: 60m, cluster: { preset: stream-small }, faults: [${fault}] }`;
   const read = parseScenario(text, 't.yaml');
@@ -32,7 +35,8 @@ function crashed(changes: Partial<Policy> = {}, files: typeof untriggeredPlayboo
       if (!result.ok) throw new Error(`${result.code}: ${result.message}`);
       return result.proposed!.decisionId!;
     },
-    isOffered: (one: DecisionId) => stepOfDecision(sources(), decision(one)).commands.some(({ kind }) => kind === 'offer-again'),
+    isOffered: (one: DecisionId) =>
+      stepOfDecision(sources(), decision(one)).commands.some(({ kind }) => kind === 'offer-again'),
     steps: () => nextSteps(sources(), [run.knowledge.incidents.get(id)!], []),
   };
 }
@@ -47,7 +51,10 @@ describe('a repair that is offered again', () => {
     run.run(minuteMs);
     expect(isOffered('D-1')).toBe(true);
     const repeated = again('D-1');
-    run.run(minuteMs).restart().run(2 * minuteMs);
+    run
+      .run(minuteMs)
+      .restart()
+      .run(2 * minuteMs);
     expect(decision(repeated)).toMatchObject({
       plan: { planHash: decision('D-1').plan.planHash, offeredAgain: { decisionId: 'D-1', by: { id: maria } } },
       approval: { state: 'requested', requestedBy: null },
@@ -61,18 +68,32 @@ describe('a repair that is offered again', () => {
     expect(decision(repeated).outcome!.result).toBe('succeeded');
   });
 
-  test('follows an expired request, takes the place of another offer, and may be approved by whoever asked', () => {
-    const { run, id, decision, again, steps } = crashed({ approval: { ...simAgentFiles.policy.approval, expiresMs: minuteMs } });
+  test('follows an expired request, by the id of its incident, and may be approved by whoever asked', () => {
+    const approval = { ...simAgentFiles.policy.approval, expiresMs: minuteMs };
+    const { run, id, decision, again, isOffered } = crashed({ approval });
     run.until(() => decision('D-1').approval!.state === 'expired');
-    const isDeadEnd = () => run.knowledge.decisions.values().every(({ approval }) => approval?.state !== 'requested');
-    run.until(() => run.run(5_000) && isDeadEnd());
-    expect(steps()[0]!.commands[0]).toMatchObject({ kind: 'offer-again' });
+    run.run(10_000);
+    expect([isOffered('D-1'), decision('D-2').approval!.state]).toEqual([true, 'requested']);
     const repeated = again(id, ben);
-    expect(decision(repeated).approval).toMatchObject({ state: 'requested', requestedBy: null });
-    expect(run.answer(again('D-1', ben), ben).ok).toBe(true);
-    expect(decision(repeated).approval!.state).toBe('superseded');
+    expect(decision('D-2').approval!.state).toBe('superseded');
+    expect(run.answer(repeated, ben).ok).toBe(true);
     expect(run.until(() => run.knowledge.incidents.get(id)!.resolvedAtMs !== null)).toBe(true);
     expect(run.world.truth.actions).toHaveLength(1);
+  });
+
+  test("is the next step after the rejection of a model's proposal, and survives a restart of the agent", () => {
+    const { run, id, decision, again, steps } = crashed({}, untriggeredPlaybooks);
+    const proposal = { steps: [parseProposedStep('instance.restart:worker-3')], clears: null, reason: null };
+    const result = run.command(proposer, { type: 'propose', incidentId: id, proposal, origin: 'model', dryRun: false });
+    const proposed = (result.ok && result.proposed!.decisionId) as DecisionId;
+    run.answer(proposed, maria, 'deny');
+    run.run(minuteMs);
+    expect(steps()[0]!.commands[0]).toMatchObject({ cli: `homeostat reoffer ${proposed}` });
+    const repeated = again(id);
+    run.run(minuteMs).restart().run(minuteMs);
+    expect(run.answer(repeated, maria).ok).toBe(true);
+    run.until(() => decision(repeated).outcome !== null);
+    expect(decision(repeated).outcome!.result).toBe('succeeded');
   });
 
   test('asks even if the policy would now let it run alone', () => {
@@ -117,7 +138,10 @@ describe('a repair that is offered again', () => {
     const proposed = (result.ok && result.proposed!.decisionId) as DecisionId;
     run.answer(proposed, maria, 'deny');
     expect(propose()).toMatchObject({ code: 'PROPOSAL_REJECTED' });
-    expect(decision(again(proposed)).approval).toMatchObject({ requestedBy: { id: proposer }, excludesRequester: true });
+    expect(decision(again(proposed)).approval).toMatchObject({
+      requestedBy: { id: proposer },
+      excludesRequester: true,
+    });
   });
 });
 
@@ -131,7 +155,11 @@ describe('a repair is not offered again', () => {
 
   test.each([
     ['a pause', { type: 'pause', why: 'x', now: false }, { type: 'resume', why: 'x' }],
-    ['a hold', { type: 'hold', entity: worker, forMs: 30 * minuteMs, why: 'x' }, { type: 'release', entity: worker, why: 'x' }],
+    [
+      'a hold',
+      { type: 'hold', entity: worker, forMs: 30 * minuteMs, why: 'x' },
+      { type: 'release', entity: worker, why: 'x' },
+    ],
   ] as const)('during %s, on no screen, and works once that has ended', (_, begin, end) => {
     const { run, ask, isOffered } = crashed();
     run.answer('D-1', maria, 'deny');
