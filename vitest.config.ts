@@ -60,8 +60,8 @@ const startPrograms = globSync('test/**/*.test.ts', { cwd: import.meta.dirname }
 /** Each takes more than about 5 s of CPU time. */
 const slow = [
   'test/agent/{declared-conditions,guard/properties,members/standalone-engine,pipeline/paging-decisions,revert-change}.test.ts',
-  'test/agent/{analyze/{detectors/log-anomalies,resources/readings},patching/{policy,whole-host},plan/proposals/{draft,propose}}.test.ts',
-  'test/{api/{ingest,traced-calls},chatops/{conversation,discord,orders},web/sign-in}.test.ts',
+  'test/agent/{analyze/{detectors/log-anomalies,resources/readings},patching/{policy,whole-host},plan/proposals/{draft,offer-again,propose}}.test.ts',
+  'test/{api/{ingest,traced-calls},chatops/{conversation,discord,orders},web/{practice,sign-in}}.test.ts',
   'test/{bench/prediction/generate,cli/{backtest-malformed-input,demo-next-command},tools/type-schemas}.test.ts',
   'test/{custom-actions/agent,engines/{flink/flink,kafka/consumer-lag}}.test.ts',
   'test/{investigations/{always,direct-answers,model-actions},views/{entities,policy-matrix-properties}}.test.ts',

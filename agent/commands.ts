@@ -25,7 +25,7 @@ import { findEntities } from './monitor/find-entities.ts';
 import { handleLimitOverrideCommand } from './override.ts';
 import { isPatchCommand, runPatchCommand } from './patching/commands.ts';
 import type { AgentStateForPatching } from './patching/state.ts';
-import { offerAgain, runProposalCommand } from './plan/proposals/commands.ts';
+import { runProposalCommand } from './plan/proposals/commands.ts';
 import type { AgentStateForProposals } from './plan/proposals/scope.ts';
 import { type ProposalCaller, waitingProposalCallers } from './plan/proposals/state.ts';
 import { canRunCommand, roleOfOperator } from './policy/authorization.ts';
@@ -160,7 +160,6 @@ function executeCommand(agent: CommandScope, log: StepLog, request: CommandReque
     case 'roll-back-model':
       return handleModelCommand(agent, log, command, person, nowMs);
     case 'offer-again':
-      return offerAgain(agent, { ...request, command }, nowMs);
     case 'list-moves':
     case 'propose':
     case 'draft-plan':

@@ -57,6 +57,10 @@ export interface InvestigationOptions extends Omit<ToolSources, 'agent'> {
 
 const agentReader = publicReadAccess('agent');
 
+function progressOf({ by, tool, about, facts, leftOut }: InvestigationToolCall): InvestigationProgress {
+  return { type: 'look', by, tool, about, found: facts.length + leftOut };
+}
+
 /** The I/O shell around the investigator's pure logic: fetches data, calls the LLM and stores transcripts. */
 export class Investigations implements Investigator {
   readonly store: InvestigationStore<InvestigationTranscript, IncidentChart>;
@@ -92,7 +96,7 @@ export class Investigations implements Investigator {
       ...answer,
       nextSteps: answer.nextSteps.filter(({ command }) => !command || (asked.mayUse?.(command) ?? true)),
     });
-    const running = this.#investigate(asked, (progress) =>
+    const running = this.#investigate(asked, timeZone(), (progress) =>
       onProgress(progress.type === 'look' ? progress : { ...progress, answer: forAsker(progress.answer) }),
     ).then(forAsker);
     this.#running.add(running);
@@ -179,12 +183,12 @@ export class Investigations implements Investigator {
     this.store.close();
   }
 
+  /** @param zone the asker's time zone, which does not last across an `await` */
   async #investigate(
     asked: AskRequest,
+    zone: string,
     onProgress: (progress: InvestigationProgress) => void,
   ): Promise<InvestigationAnswer> {
-    // Like the language, the asker's time zone does not last across an `await`.
-    const zone = timeZone();
     const context = withNamedHistory(contextReadBy(asked.reader, this.#agentApi.queryContext()), asked.text);
     const conversation = `${asked.reader.id} ${asked.place}`;
     const earlier = asked.follows ? this.store.conversation(conversation).filter((turn) => turn !== null) : [];
@@ -203,14 +207,7 @@ export class Investigations implements Investigator {
         by,
       };
       looks.push({ ...found, startMs, endMs: this.#agentApi.queryContext().nowMs });
-      if (found.problem === null && (direct === null || consultant !== null))
-        onProgress({
-          type: 'look',
-          by,
-          tool: found.tool,
-          about: found.about,
-          found: found.facts.length + found.leftOut,
-        });
+      if (found.problem === null && (direct === null || consultant !== null)) onProgress(progressOf(found));
       return found;
     };
     for (const call of plannedToolCalls(context, focus)) await look(call, 'rules');

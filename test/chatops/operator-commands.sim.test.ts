@@ -52,6 +52,24 @@ test('a handover completes when the recipient takes the incident, and the first 
   expect(card.text).toContain('Owner    @Maria Lopez');
 });
 
+test('after a rejection, one click offers the repair again, and the report names it as the next step', async () => {
+  const card = await startWithPendingApproval();
+  await sendMention(mariaUser, 'reject D-1');
+  await sendMention(mariaUser, 'report');
+  expect(reply).toMatch(/1 fault since.*reoffer D-1/s);
+  const { decisions } = chat.parts.agentApi.knowledge();
+  const repeated = () => decisions.values().find(({ plan }) => plan.offeredAgain);
+  for (const user of [outsiderUser, mariaUser]) {
+    expect(repeated()).toBeUndefined();
+    await chat.slack.click(card, 'offer-again', user);
+    await chat.runForMs(10_000);
+    await chat.settled();
+  }
+  expect(repeated()?.plan.offeredAgain?.by.id).toBe('slack:U0MARIA');
+  await sendMention(mariaUser, `approve ${repeated()!.id}`);
+  expect(chat.answers()).toEqual(['deny slack:U0MARIA', 'approve slack:U0MARIA']);
+});
+
 test('an operator accepts the level of an incident, with a reason', async () => {
   const card = await startWithPendingApproval();
   await sendMention(outsiderUser, 'accept 1 fine');

@@ -41,3 +41,17 @@ test('--format overrides the extension, and an unknown extension is rejected', a
     stderr: expect.stringContaining('one of html, md, json'),
   });
 });
+
+test('a terminal gets one screen, and --all gets the timeline too', async () => {
+  for (const about of ['', ' 1']) {
+    const [screen, whole] = [
+      await bench.run(`report${about} --since 3650d`),
+      await bench.run(`report${about} --since 3650d --all`),
+    ];
+    expect(screen.stdout.split('\n').length).toBeLessThan(24);
+    expect(screen.stdout).toMatch(
+      new RegExp(`Cure +Restart worker-3.*homeostat report${about} --since 3650d --all`, 's'),
+    );
+    expect([screen, whole].map(({ stdout }) => stdout.includes('D-1 succeeded'))).toEqual([false, true]);
+  }
+});

@@ -4,7 +4,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { apiTokenFilePath } from '../../api/tokens.ts';
 import { inLanguage, t } from '../../model/messages/language.ts';
 import { formatTimeOfDay, inTimeZone } from '../../model/text.ts';
+import { sendCommandToDaemon } from '../../tui/api-client.ts';
+import { reduceCommandResult, reduceKeyPress } from '../../tui/view-model/reduce.ts';
+import { initialUiState } from '../../tui/view-model/ui-state.ts';
 import { type CliTestBench, createCliTestBench } from '../cli/fixture.ts';
+import { createTestView, recordedUiSnapshot, screenText } from '../tui/fixture.ts';
 import { noKeepAliveHeaders, startTestSite, type TestSite } from './site.ts';
 
 /* One operator works through a crash. The tests share one real agent, and run in order. */
@@ -100,6 +104,27 @@ test('the first screen says that an incident is silenced, and the audit log that
   site.pass(2_000);
   expect(await readAnew('/')).not.toContain('are muted');
   expect((await read('/audit?q=silence')).match(/<div>silence[^<]*/g)).toEqual(['<div>silence ended', '<div>silenced']);
+});
+
+test('after a rejection, one key of the terminal UI leads to the card of the new offer', async () => {
+  const rejected = waitingId();
+  await bench.run(`reject ${rejected}`);
+  site.pass(2_000);
+  const { secret } = JSON.parse(readFileSync(apiTokenFilePath(site.folder), 'utf8')).tokens[0];
+  const view = createTestView({ columns: 80, rows: 24 });
+  const snapshot = () => {
+    const nowMs = site.knowledge.decisions.get(lastId())!.approval!.atMs + 1_000;
+    return { ...recordedUiSnapshot(), knowledge: site.knowledge, inventory: site.inventory(), rows: [], nowMs };
+  };
+  console.error(screenText(snapshot(), initialUiState(), view));
+  expect(screenText(snapshot(), initialUiState(), view)).toContain('r offer again');
+  const { ui, effect } = reduceKeyPress(initialUiState(), 'r', snapshot(), view);
+  const command = { type: 'offer-again', id: rejected } as const;
+  expect(effect).toEqual({ type: 'submit', command });
+  const result = await sendCommandToDaemon({ address: () => site.url, token: () => secret }, command);
+  const screen = screenText(snapshot(), reduceCommandResult(ui, result, command), view);
+  console.error(screen);
+  expect([screen.includes(lastId()), screen.includes('r offer again'), waitingId()]).toEqual([true, false, lastId()]);
 });
 
 test('after a rejection, the web UI and the CLI offer the repair again, and the sole operator approves it', async () => {

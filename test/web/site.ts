@@ -44,21 +44,12 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
   const run = runOf(folder, mode, scenario, amend);
   const pass = (ms: number) => run.advanceTo(run.nowMs() + ms);
   pass(20_000);
-  const submit = promptSubmit(run.api, pass);
   const provider = await startOidcProvider();
-  const oidc = {
-    issuer: provider.issuer,
-    clientId: 'homeostat',
-    clientSecretFile: 'secret',
-    pageUrl: 'http://127.0.0.1',
-    session: '15m',
-  };
-  const config = createApiConfig(folder, JSON.stringify({ port: 0, oidc }));
-  Object.assign(config.cluster, { production: true });
+  const config = siteConfig(folder, provider.issuer);
   let aheadMs = 0;
   const clock = { nowMs: () => run.nowMs() + aheadMs };
   const asked = modelUrl === '' ? null : investigatorWithModel(run.api, folder, modelUrl);
-  const agent = { ...run.api, submit, ...(asked && { investigator: asked }) };
+  const agent = { ...run.api, submit: promptSubmit(run.api, pass), ...(asked && { investigator: asked }) };
   const serve = () => startApi({ webUi: webUiRoutes, config, agent, clock });
   let api = await serve();
   const url = `http://127.0.0.1:${api.port}`;
@@ -90,6 +81,7 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
     folder,
     provider,
     knowledge,
+    inventory: run.api.inventory,
     pass,
     /** Ages sessions and tickets without the cost of simulating that time. */
     age(ms: number) {
@@ -112,6 +104,19 @@ export async function startTestSite({ scenario = 'leak', amend = unchanged, mode
       rmSync(folder, { recursive: true });
     },
   };
+}
+
+function siteConfig(folder: string, issuer: string) {
+  const oidc = {
+    issuer,
+    clientId: 'homeostat',
+    clientSecretFile: 'secret',
+    pageUrl: 'http://127.0.0.1',
+    session: '15m',
+  };
+  const config = createApiConfig(folder, JSON.stringify({ port: 0, oidc }));
+  Object.assign(config.cluster, { production: true });
+  return config;
 }
 
 function investigatorWithModel(api: AgentApi, folder: string, baseUrl: string): Investigations {

@@ -154,6 +154,7 @@ const firstHints: readonly KeyAction[] = [
   'open',
   'approve',
   'reject',
+  'reoffer',
   'override',
   'adopt',
   'evidence',

@@ -1,6 +1,6 @@
 import { type DecisionId, type IncidentId, noIncident } from '../../model/entity.ts';
 import { canOverrideIncident } from '../../views/needs-you.ts';
-import { canOfferAgain } from '../../views/situation/offers.ts';
+import { canOfferAgain, repairToOfferAgain } from '../../views/situation/offers.ts';
 import { shownDecisionId } from './incident-screen.ts';
 import type { KeyAction } from './keymap.ts';
 import { shownView } from './live-views.ts';
@@ -38,9 +38,9 @@ export function subjectOf(panels: readonly FilteredSortedPanel[], snapshot: UiSn
 
 /** The plan that the key would offer again: the selected one, or else the latest of the incident. */
 export function planToOfferAgain({ decisionId, incidentId }: Subject, snapshot: UiSnapshot): DecisionId | undefined {
-  const { decisions, incidents } = snapshot.knowledge;
-  const ids = [...((incidentId && incidents.get(incidentId)?.decisionIds) || []), ...(decisionId ? [decisionId] : [])];
-  return ids.flatMap((id) => decisions.get(id) ?? []).findLast((one) => canOfferAgain(snapshot, one))?.id;
+  const selected = decisionId && snapshot.knowledge.decisions.get(decisionId);
+  if (selected && canOfferAgain(snapshot, selected)) return selected.id;
+  return incidentId === null ? undefined : repairToOfferAgain(snapshot, incidentId)?.id;
 }
 
 /** The actions that would do nothing now, or that the agent would refuse. The bottom row leaves them out. */

@@ -1,9 +1,9 @@
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
+import { currentDecisions } from '../current-decisions.ts';
 import { incidentAccountOf } from '../incident-account.ts';
-import { incidentDecisions } from '../query/similar-incidents.ts';
-import { approveUnseenCommandLine, canOfferAgain, isAwaitingAnswer } from '../situation/offers.ts';
+import { approveUnseenCommandLine, isAwaitingAnswer, repairToOfferAgain } from '../situation/offers.ts';
 import { withOwnNames } from '../situation/own-names.ts';
 import type { SituationSources } from '../situation/sources.ts';
 import { planTitle } from '../situation/titles.ts';
@@ -25,7 +25,7 @@ export function todoItems(sources: SituationSources, incidents: readonly Inciden
 function itemsOf(sources: SituationSources, incident: Incident): TodoItem[] {
   const { knowledge, nowMs } = sources;
   const { id, namePrefix, resolvedAtMs, resolution, waitsFor } = incident;
-  const decisions = resolvedAtMs === null ? incidentDecisions(knowledge, incident) : [];
+  const decisions = resolvedAtMs === null ? currentDecisions(knowledge, id) : [];
   const answers = decisions
     .filter((decision) => isAwaitingAnswer(decision, nowMs))
     .map(({ id: decisionId, plan }) => ({
@@ -37,7 +37,7 @@ function itemsOf(sources: SituationSources, incident: Incident): TodoItem[] {
   const { title, next } = incidentAccountOf(sources, incident);
   const command = `homeostat incident show ${id}`;
   if (resolvedAtMs !== null) return next === null ? [] : [{ lead: t`After ${id}`, text: next, command }];
-  const closed = decisions.findLast((decision) => canOfferAgain(sources, decision));
+  const closed = repairToOfferAgain(sources, id);
   if (closed === undefined) return [{ lead: id, text: next ?? t`Investigate: ${title}`, command }];
   const text = withOwnNames(renderForDisplay(planTitle(closed.plan)), namePrefix);
   return [{ lead: t`Offer ${closed.id} again`, text, command: `homeostat reoffer ${closed.id}` }];

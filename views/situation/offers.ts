@@ -6,7 +6,8 @@ import {
 } from '../../agent/knowledge/blocks.ts';
 import { silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
-import { whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
+import { decisionsMadeFor, whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
+import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -59,6 +60,13 @@ export function canOfferAgain(sources: SituationSources, decision: Decision): bo
   const isHeld = knowledge.holds.entries().some(([key, { untilMs }]) => key in footprint.targets && untilMs > nowMs);
   if (isHeld || knowledge.paused !== null || silencedUntilMs(knowledge, incidentId) > nowMs) return false;
   return denialsOf(sources, decision).every(({ rule }) => rule === 'approval');
+}
+
+/** The agent's latest repair of an incident that can be offered again; none while another request can be answered. */
+export function repairToOfferAgain(sources: SituationSources, id: IncidentId): Decision | undefined {
+  const all = decisionsMadeFor(sources.knowledge, id);
+  if (all.some((one) => isAwaitingAnswer(one, sources.nowMs) && !lacksApprover(sources, one))) return undefined;
+  return all.findLast((one) => !['person', 'mcp'].includes(chooserOf(one.plan)) && canOfferAgain(sources, one));
 }
 
 export const resumeCommand = (): OfferedCommand => ({ kind: 'resume', label: t`Resume`, cli: 'homeostat resume' });

@@ -23,7 +23,6 @@ import { isInstanceReady } from '../../model/inventory.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isPageOnlyPlan } from '../../model/plan.ts';
-import { chooserOf } from '../../model/plans/chooser.ts';
 import { hasTemplate } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { rolloutOfApproval } from '../approvals.ts';
@@ -38,13 +37,13 @@ import { chartOf, roughDuration } from './chart.ts';
 import { headlineRank } from './headline-rank.ts';
 import {
   approveCommandLine,
-  canOfferAgain,
   commandsFor,
   denialsOf,
   isAwaitingAnswer,
   isLatestPlan,
   isRefused,
   lacksApprover,
+  repairToOfferAgain,
   showCommand,
   stepBlock,
   usableCommands,
@@ -100,16 +99,14 @@ export function nextSteps(
 function heldPlans(sources: SituationSources, incident: Incident, isAtHome: (one: Decision) => boolean): Decision[] {
   if (incident.pendingRecovery !== undefined) return [];
   const all = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id) ?? []);
-  const answerable = all.filter(({ approval }) => !approval?.lacksApprover);
-  const held = [...new Map(answerable.map((one) => [actionsKey(one), one])).values()].filter((one) => {
+  const held = [...new Map(all.map((one) => [actionsKey(one), one])).values()].filter((one) => {
     if (one.outcome !== null || one.actions.size > 0 || isPageOnlyPlan(one.plan)) return false;
     if (isRuledOutByModel(sources.knowledge, one.plan)) return false;
     if (one.approval?.state === 'withdrawn' || one.approval?.state === 'superseded') return false;
     const isCurrent = isLatestPlan(sources, one) && incident.state !== 'open' && incident.state !== 'abstained';
     return isCurrent || (isAtHome(one) && denialsOf(sources, one).length > 0);
   });
-  if (all.some((one) => isAwaitingAnswer(one, sources.nowMs) && !lacksApprover(sources, one))) return held;
-  const again = all.findLast((one) => !['person', 'mcp'].includes(chooserOf(one.plan)) && canOfferAgain(sources, one));
+  const again = repairToOfferAgain(sources, incident.id);
   return again === undefined || held.includes(again) ? held : [...held, again];
 }
 

@@ -19,13 +19,16 @@ import { compileUndo } from './undo-proposal.ts';
  */
 const perMinuteMax = { ofCaller: 60, queries: 240 };
 
+type OfferAgain = Extract<AgentCommand, { type: 'offer-again' }>;
+
 /** Entry point for all proposal commands. Returns null if the command was queued; the response follows the verdict. */
 export function runProposalCommand(
   agent: AgentStateForProposals,
   log: StepLog,
-  { command, person: operator, idempotencyKey }: CommandRequest & { readonly command: ProposalCommand },
+  { command, person: operator, idempotencyKey }: CommandRequest & { readonly command: ProposalCommand | OfferAgain },
   nowMs: number,
 ): CommandResult<Statement> | null {
+  if (command.type === 'offer-again') return offerAgain(agent, { command, person: operator, idempotencyKey }, nowMs);
   const isQuery = command.type === 'list-moves' || (command.type === 'propose' && command.dryRun);
   const refused =
     checkRateLimit(agent, operator.id, isQuery, nowMs) ??
@@ -60,9 +63,9 @@ export function runProposalCommand(
  * Queues a rejected or expired plan as a new decision, which is rehearsed, checked and judged by the guard like any
  * other. Returns null if it was queued.
  */
-export function offerAgain(
+function offerAgain(
   agent: AgentStateForProposals,
-  { command, person, idempotencyKey }: CommandRequest & { readonly command: AgentCommand & { type: 'offer-again' } },
+  { command, person, idempotencyKey }: CommandRequest & { readonly command: OfferAgain },
   nowMs: number,
 ): ProposalRefusal | null {
   const earlier = checkRateLimit(agent, person.id, false, nowMs) ?? closedRequestOf(agent.knowledge, command.id);

@@ -20,16 +20,16 @@ function isClosedRequest({ plan, approval, actions, outcome }: Decision): boolea
 
 const numberOf = ({ id }: Decision): number => Number(id.slice('D-'.length));
 
-/** Oldest first. */
-function decisionsOf({ incidents, decisions }: Knowledge, id: IncidentId): Decision[] {
-  const ids = incidents.get(id)?.decisionIds ?? [];
-  return ids.flatMap((one) => decisions.get(one) ?? []).sort((a, b) => numberOf(a) - numberOf(b));
+/** Oldest first. An incident's own list has a proposal only once it runs. */
+export function decisionsMadeFor({ decisions }: Knowledge, id: IncidentId): Decision[] {
+  return [...decisions.values().filter(({ plan }) => plan.incidentId === id)].sort((a, b) => numberOf(a) - numberOf(b));
 }
 
 /** The named decision, or the latest rejected or expired one of the named incident. */
 export function closedRequestOf(knowledge: Knowledge, id: DecisionId | IncidentId): Decision | ProposalRefusal {
   const found =
-    knowledge.decisions.get(id as DecisionId) ?? decisionsOf(knowledge, id as IncidentId).findLast(isClosedRequest);
+    knowledge.decisions.get(id as DecisionId) ??
+    decisionsMadeFor(knowledge, id as IncidentId).findLast(isClosedRequest);
   return found ?? nothingToOffer(id);
 }
 
@@ -51,7 +51,7 @@ export function whyNotOfferedAgain(
   const incident = plan.incidentId;
   if (knowledge.incidents.get(incident)?.resolvedAtMs !== null)
     return proposalRefusal('INCIDENT_NOT_OPEN', statement('not-open', { incident }), statement('see-incidents'));
-  const all = decisionsOf(knowledge, incident);
+  const all = decisionsMadeFor(knowledge, incident);
   const explain = (other: Decision) => statement('command', { command: `homeostat why ${other.id}` });
   // Only the latest answer to a repair counts, or an earlier request would be a way round a later rejection.
   const later = all.findLast(
