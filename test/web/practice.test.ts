@@ -116,14 +116,13 @@ test('after a rejection, one key of the terminal UI leads to the card of the new
     const nowMs = site.knowledge.decisions.get(lastId())!.approval!.atMs + 1_000;
     return { ...recordedUiSnapshot(), knowledge: site.knowledge, inventory: site.inventory(), rows: [], nowMs };
   };
-  console.error(screenText(snapshot(), initialUiState(), view));
   expect(screenText(snapshot(), initialUiState(), view)).toContain('r offer again');
   const { ui, effect } = reduceKeyPress(initialUiState(), 'r', snapshot(), view);
   const command = { type: 'offer-again', id: rejected } as const;
   expect(effect).toEqual({ type: 'submit', command });
   const result = await sendCommandToDaemon({ address: () => site.url, token: () => secret }, command);
   const screen = screenText(snapshot(), reduceCommandResult(ui, result, command), view);
-  console.error(screen);
+  expect(screen).toContain(`token local asked for the repair of ${rejected} again`);
   expect([screen.includes(lastId()), screen.includes('r offer again'), waitingId()]).toEqual([true, false, lastId()]);
 });
 

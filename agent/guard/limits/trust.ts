@@ -75,7 +75,7 @@ export function checkPlanOrigin({ plan, policy }: GuardContext): GuardCheck {
 /** A plan that an operator has asked for again is an offer, so it asks even if its fault has been proven since. */
 export function checkOfferedAgain({ plan: { offeredAgain } }: GuardContext): GuardCheck[] {
   if (offeredAgain === undefined) return [];
-  const why = templated(phrase('{0} asked for the repair of {1} again'), offeredAgain.by.id, offeredAgain.decisionId);
+  const why = statement('asked-for-again', { person: offeredAgain.by.id, decision: offeredAgain.decisionId });
   return [failedCheck('offeredAgain', 'ask', 'GUARD_PROPOSAL', why)];
 }
 

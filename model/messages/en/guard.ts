@@ -277,6 +277,8 @@ const approvals = {
   'approved-by': ({ people }: { people: readonly string[] }) =>
     t`approved by ${people.map(formatOperatorId).join(', ')}`,
   'approval-supposed': () => t`approval assumed`,
+  'asked-for-again': ({ person, decision }: { person: string; decision: string }) =>
+    t`${formatOperatorId(person)} asked for the repair of ${decision} again`,
   'approval-closed': ({ state, why }: { state: 'rejected' | 'revoked' | 'withdrawn'; why: string | null }) =>
     // The reason for a rejection or a revocation already says which it is.
     why === null ? term(state) : state === 'withdrawn' ? `${term(state)}: ${why}` : why,
