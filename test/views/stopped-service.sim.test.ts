@@ -56,7 +56,7 @@ test('a rejected repair is not recommended, and comes with the command that offe
   watched.shell.submit({ idempotencyKey: 'no', person: { id: 'token:local', via: 'cli' }, command }, () => {});
   const { answer, nextSteps } = await frontEndsOf(night.run(10).watched).ask('what should I do?');
   expect(answer).toMatch(/^Repair INC-0001 yourself.*was rejected/);
-  expect(nextSteps[0]?.command).toBe('homeostat plan propose INC-0001 --step instance.restart:api-1');
+  expect(nextSteps[0]?.command).toBe('homeostat reoffer D-1');
 });
 
 test('the state of a workload is not shown as the code of a signal', () => {

@@ -246,7 +246,7 @@ export const defaultKeymap: Keymap = [
     action: 'reoffer',
     keys: ['r'],
     group: 'act',
-    means: phrase('offer a rejected or expired repair again'),
+    means: phrase('offer plan again'),
     hintOn: ['overview', 'incident', 'plan'],
     hint: phrase('offer again '),
   },

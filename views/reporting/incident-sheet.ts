@@ -20,7 +20,7 @@ import { type IncidentAccount, incidentAccountOf } from '../incident-account.ts'
 import { type InvestigationView, modelWordsIn } from '../investigation.ts';
 import { operatorActivity } from '../operator-activity.ts';
 import { nextStepsForOpenIncident } from '../query/next-steps.ts';
-import { similarIncidentsTool } from '../query/related-incidents.ts';
+import { incidentCauseText, similarIncidentsTool } from '../query/related-incidents.ts';
 import { similarIncidents } from '../query/similar-incidents.ts';
 import { incidentPages } from '../sent-pages.ts';
 import { completedActionText } from '../short-descriptions.ts';
@@ -51,6 +51,8 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
     { knowledge, nowMs, modelWordsOf: () => modelWordsIn(input.investigation) },
     incident,
   );
+  // The title of a prediction is in the future tense, which does not fit an account of how it ended.
+  const lead = account.causeBy === 'model' ? account.title : incidentCauseText({ knowledge }, incident);
   const recurrences = similarIncidents(knowledge, incident).filter(
     ({ alike }) => alike.includes('cause') && alike.includes('place'),
   );
@@ -63,7 +65,7 @@ export function incidentSummaryReport(input: IncidentSheetInput): ReportSheet {
   const earlier = similarIncidentsTool({ ...input, inventory: null, entity: null }).slice(0, 3);
   return renderForDisplay({
     crumbs: [clusterId, id, `${dayAndTimeText(incidentStartMs(knowledge, incident))} ${timeZone()}`],
-    answer: withOwnNames(`${account.title}. ${endingOf(input, repairs)}`, incident.namePrefix),
+    answer: withOwnNames(`${lead}. ${endingOf(input, repairs)}`, incident.namePrefix),
     figures: figuresOf(input, repairs),
     parts: nonEmptySections({
       [phrase('Explanation')]: explanationOf(input, account).map((text) => ({ text })),

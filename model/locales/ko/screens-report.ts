@@ -8,7 +8,7 @@ export const screensReportTexts = {
   'the repair no longer waits for an answer, because its request has expired':
     '승인 요청이 만료되어 이 복구는 더 이상 응답을 기다리지 않습니다',
   'Offer a rejected or expired repair again, for approval': '반려되거나 만료된 복구를 다시 제안해 승인을 요청합니다',
-  'offer a rejected or expired repair again': '반려되거나 만료된 복구 다시 제안',
+  'offer plan again': '계획 다시 제안',
   'offer again ': '다시 제안 ',
   'nothing to offer again here': '여기에는 다시 제안할 것이 없습니다',
   '{0} offered again': '{0} 다시 제안',
