@@ -89,7 +89,9 @@ export async function startChat(setup: ChatSetup = {}) {
     ...agentApi,
     submit: (request) => {
       const answered = agentApi.submit(request);
-      world.runUntilMs(world.clock.nowMs() + (['propose', 'offer-again'].includes(request.command.type) ? rehearsalMs : 0));
+      world.runUntilMs(
+        world.clock.nowMs() + (['propose', 'offer-again'].includes(request.command.type) ? rehearsalMs : 0),
+      );
       return answered;
     },
   };
