@@ -1,6 +1,6 @@
-import { phrase } from '../../../model/messages/language.ts';
 import type { CommandResult } from '../../../model/command.ts';
 import { type DecisionId, type IncidentId, noIncident } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
 import type { Plan, Rehearsal } from '../../../model/plan.ts';
 import type { Approval } from '../../../model/plans/approval.ts';
