@@ -22,6 +22,7 @@ const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? [];
 export class ComposeControls implements Controls {
   readonly fileUndoneBy = 'manual';
   readonly #copy: StackCopy;
+  readonly #builtImages = new Set<string>();
 
   constructor(copy: StackCopy) {
     this.#copy = copy;
@@ -135,7 +136,9 @@ export class ComposeControls implements Controls {
     ];
     writeFileSync(join(context, 'Dockerfile'), steps.join('\n'));
     await run('docker', 'build', '-q', '--no-cache', '--network=none', '-t', image, context);
-    cleanup.defer(async () => void (await run('docker', 'rmi', image)));
+    // A fault that is caused again builds the same tag.
+    if (!this.#builtImages.has(image)) cleanup.defer(async () => void (await run('docker', 'rmi', image)));
+    this.#builtImages.add(image);
     return this.#deploy(service, (before) => ({ ...before, image }));
   }
 
