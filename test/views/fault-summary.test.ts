@@ -394,12 +394,12 @@ describe('the page and the screens of one fault', () => {
         effect: 'deny',
       } as const;
       const denied = offering({ effect: 'deny', rule: 'approval', checks: [refusal, ...routineChecks] });
-      await bench.serve(fakeAgent([...denied, { ...base.approval, state: 'rejected' }]));
+      await bench.serve(fakeAgent([...denied, { ...base.approval, state: 'rejected', why: refusal.why }]));
       const { exitCode, stderr } = await bench.run('approve INC-0001');
       expect(exitCode).toBe(5);
       expect(stderr.trim().split('\n')).toEqual([
         expect.stringContaining('rejected by maria'),
-        expect.stringContaining('homeostat change undo C-1'),
+        expect.stringContaining('homeostat reoffer D-1'),
       ]);
     } finally {
       await bench.remove();

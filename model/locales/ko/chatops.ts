@@ -89,6 +89,5 @@ export const chatopsTexts = {
   'stops with it: {0}': '함께 멈춤: {0}',
   '{0} more are not shown.': '그 밖에 {0}건은 생략했습니다.',
   'policy {0}, {1}, mode {2}': '정책 {0}, {1}, {2} 모드',
-  'Last 24 h: {0} actions, {1} incidents open now': '지난 24시간 조치 {0}건, 진행 중인 장애 {1}건',
   'How it happened': '경과',
 };

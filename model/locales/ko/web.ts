@@ -1,5 +1,4 @@
 export const webTexts = {
-  'Nothing has changed. Answer a plan on its card.': '바뀐 것은 없습니다. 계획은 해당 카드에서 승인하거나 반려하세요.',
   'Run the command': '명령 실행',
   'Commands that you can type here': '여기에 입력할 수 있는 명령',
   'Resume pages and remediation for {0}?': '{0}의 호출과 조치를 재개할까요?',

@@ -99,7 +99,6 @@ export const workScreenTexts = {
   'its work is not measured': '작업은 측정되지 않음',
   'adds {0}': '추가 {0}',
   'takes {0}': '소비 {0}',
-  'open for {0} ({1})': '{0}째 진행 중 ({1})',
   'other options: homeostat {0}': '다른 선택지: homeostat {0}',
   'once that is done: homeostat {0}': '완료한 뒤: homeostat {0}',
   'The SLOs of {0} have not counted any work yet.': '{0}의 SLO가 아직 작업을 집계하지 않았습니다.',
