@@ -5,6 +5,7 @@ import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { Approval, Operator } from '../../../model/plans/approval.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { describeFootprintChange } from '../../guard/footprint.ts';
+import { isRequestIncident } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
 import { writtenTextOf } from './same-actions.ts';
@@ -49,7 +50,9 @@ export function whyNotOfferedAgain(
   const { id, plan } = decision;
   if (!isClosedRequest(decision)) return nothingToOffer(id);
   const incident = plan.incidentId;
-  if (knowledge.incidents.get(incident)?.resolvedAtMs !== null)
+  const found = knowledge.incidents.get(incident);
+  // The incident of an order ends with its request.
+  if (found?.resolvedAtMs !== null || isRequestIncident(found))
     return proposalRefusal('INCIDENT_NOT_OPEN', statement('not-open', { incident }), statement('see-incidents'));
   const all = decisionsMadeFor(knowledge, incident);
   const explain = (other: Decision) => statement('command', { command: `homeostat why ${other.id}` });
