@@ -2,7 +2,9 @@ import { bringsInstanceUp, isCustomAction, leavesInService, settingsOf } from '.
 import type { Instance, Inventory } from '../../../model/inventory.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { chooserOf } from '../../../model/plans/chooser.ts';
+import type { WorkBefore } from '../../../model/plans/work-before.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { totalWork } from '../../../model/telemetry/sli.ts';
 import { withAllCallees, withAllCallers, withAllConnected } from '../../analyze/services/service-graph.ts';
 import { disruptionOf } from '../../guard/disruption.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
@@ -100,7 +102,7 @@ function withinReach(
 }
 
 /**
- * Leaves out the SLOs of workloads that did no good work before the plan. Their windows are still filling with that harm, so
+ * Leaves out the SLOs of workloads that did hardly any good work before the plan. Their windows are still filling with that harm, so
  * they go on rising after a cure, and the counts judge that work instead.
  */
 function withoutLaggingSlos(
@@ -109,11 +111,14 @@ function withoutLaggingSlos(
 ): ClusterHealth {
   const byWorkload = Map.groupBy(goal?.workBefore ?? [], ({ sli }) => sli.workloadId);
   const lagging = (context.telemetry?.analysis.context?.slos ?? []).filter(
-    ({ entity }) =>
-      entity.kind === 'workload' && byWorkload.get(entity.id)?.every(({ fault }) => fault?.counts.good === 0),
+    ({ entity }) => entity.kind === 'workload' && byWorkload.get(entity.id)?.every(didHardlyAnyWork),
   );
   return { ...health, slos: new Map([...health.slos].filter(([id]) => !lagging.some((slo) => slo.id === id))) };
 }
+
+/** A count that is worked out from rates is seldom exactly 0. */
+const didHardlyAnyWork = ({ fault }: WorkBefore): boolean =>
+  fault !== undefined && fault.counts.good <= 0.1 * totalWork(fault.counts);
 
 function regressionOf({ plan, applied }: Execution, before: ClusterHealth, now: ClusterHealth): Statement | null {
   const actions = applied.map((index) => plan.steps[index]!.action);

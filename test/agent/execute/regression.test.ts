@@ -159,8 +159,10 @@ test.each([
 
 test.each([
   [0, false],
+  [2e-15, false],
+  [1, false],
   [5, true],
-])('with %i good requests before the plan, a rising SLO of that workload is a regression: %s', (good, regresses) => {
+])('with %d good requests before the plan, a rising SLO of that workload is a regression: %s', (good, regresses) => {
   const workBefore = [{ sli: { workloadId: 'worker' }, fault: { reason: 'failing', counts: { good, bad: 20 } } }];
   const turn = {
     execution: {
