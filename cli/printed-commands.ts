@@ -12,7 +12,7 @@ const names = [
   `(?:describe|ask|restart|breaker reset|record reset)(?: (?!-)${word})?`,
   // These two may have no argument, so a plain word counts as one only if the sentence does not go on.
   String.raw`(?:pause|resume)(?: (?!-)${word}(?=\.?(?:\n|$)| --)| (?=\S*[\d/])(?!-)${word})?`,
-  'status|why|approvals|approve|reject|ack|override|mute',
+  'status|why|approvals|approve|reject|reoffer|keep|ack|override|mute',
   'forecast|map|report|alerts|sources|doctor|review|web|chaos risks|hosts setup',
 ];
 const knownArguments = [

@@ -55,7 +55,7 @@ const screens = ['status', 'approvals', 'forecast', 'ask "what should I do?"', '
 async function followCommands(): Promise<string[]> {
   const incidents = [...night.api.knowledge().incidents.keys()].map((id) => `incident show ${id}`);
   const lines = new Set([...screens, ...incidents].map((line) => `${line} --config night.yaml`));
-  const changesPlans = (line: string) => /^(approve|reject|resume|plan propose(?!.*--dry-run))/.test(line);
+  const changesPlans = (line: string) => /^(approve|reject|reoffer|resume|plan propose(?!.*--dry-run))/.test(line);
   for (const line of lines) if (!changesPlans(line)) for (const next of commandsIn(await paste(line))) lines.add(next);
   return [...lines].filter(changesPlans);
 }
@@ -109,7 +109,7 @@ test('the ways out of a hold and of a rejection work', async () => {
   await run('pause gateway-1 --for 1h --why debugging');
   await night.playTo(21.7);
   const changes = await followCommands();
-  const wanted = ['resume', 'plan propose'].map((verb) => changes.find((line) => line.startsWith(verb)) ?? verb);
+  const wanted = ['resume', 'reoffer'].map((verb) => changes.find((line) => line.startsWith(verb)) ?? verb);
   const exitCodes = [];
   for (const line of wanted) exitCodes.push((await bench.run(line)).exitCode);
   expect(exitCodes, wanted.join('\n')).toEqual([0, 6]);

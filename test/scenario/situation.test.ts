@@ -20,7 +20,7 @@ test('through four overlapping faults, the situation leads with the impact and t
   const rejected = {
     id: 'D-2',
     state: 'blocked',
-    commands: [{ kind: 'shell' }, { kind: 'propose' }, { kind: 'show' }],
+    commands: [{ kind: 'offer-again' }, { kind: 'propose' }, { kind: 'show' }],
   };
   expect(situationOf(api).impacts[0]).toMatchObject({ kind: 'forecast' });
   expect(situationOf(api).steps).toMatchObject([rollback, rejected]);
