@@ -36,6 +36,8 @@ export function standInReply({ menu, isPredicted }: BriefQuestion, truth: Ground
   });
   const harmed = !isPredicted && entries[0]?.action !== 'wait';
   const choices = entries.map(({ id }) => id);
-  const reply = JSON.stringify({ harmed, cause: 'This answer is scripted.', choices });
+  // No workload is at fault for a surge of load.
+  const culprit = harmed && fault?.kind !== 'load-surge' ? workload : null;
+  const reply = JSON.stringify({ harmed, cause: 'This answer is scripted.', culprit, choices });
   return { ok: true, reply, model: standInName, promptTokens: 0, completionTokens: 0 };
 }
