@@ -153,7 +153,7 @@ export const pageOnlyFaults: Readonly<Record<string, PageOnlyFault>> = {
   'a failed job that may pay twice': {
     fault: (space) => space.apply(failsOnce(space)),
     cause: 'job-failed',
-    pageText: /failed in attempt 1/,
+    pageText: /exits with code 1/,
   },
   'a rollout that is stuck at a quota': {
     fault: async (space) => {
