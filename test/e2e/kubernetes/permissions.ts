@@ -151,10 +151,10 @@ export function permissionTests(): void {
     const check = () =>
       checkKubernetes(access, { namespaces: [space.name], kubelets: 'direct' }, AbortSignal.timeout(60_000));
     const results = async () => (await check()).map(({ result }) => result);
-    expect(await results()).toEqual(['ok', 'FAIL', 'WARN', 'ok', 'ok', 'ok']);
+    expect(await results()).toEqual(['ok', 'FAIL', 'WARN', 'ok', 'ok', 'ok', 'ok']);
     for (const { fix } of await check()) await adminShell(fix ?? '');
-    await expect.poll(results, { timeout: 60_000 }).toEqual(Array(6).fill('ok'));
-    expect((await check()).map(({ fix }) => fix)).toEqual(Array(6).fill(null));
+    await expect.poll(results, { timeout: 60_000 }).toEqual(Array(7).fill('ok'));
+    expect((await check()).map(({ fix }) => fix)).toEqual(Array(7).fill(null));
   });
 
   test('the chart takes volumes, sidecars and a ServiceMonitor, and accepts its Service’s names', async () => {
