@@ -237,7 +237,7 @@ function perform(
 function inspectEffect(
   call: DockerActionCall<SupportedSpec>,
   intendedAtMs: number,
-  { changes }: DockerActuatorOptions,
+  options: DockerActuatorOptions,
 ): Promise<EngineActionResponse> {
   const { spec } = call;
   switch (spec.name) {
@@ -256,9 +256,9 @@ function inspectEffect(
     case 'workload.rollback':
       return readBackContainerRollback({ ...call, spec });
     case 'change.revert':
-      return readBackDockerUndo({ ...call, spec }, changes);
+      return readBackDockerUndo({ ...call, spec }, options.changes);
     case 'setting.change':
-      return readBackDockerSetting({ ...call, spec });
+      return readBackDockerSetting({ ...call, spec }, options);
   }
 }
 

@@ -7,6 +7,7 @@ import type { Clock } from '../../agent/ports.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { hostDigest, hostsInConfigFile, hostsPerConfigMax } from '../shared/setting-hosts.ts';
+import { isEditableFile } from '../shared/written/file-edit.ts';
 import { dockerErrorStatus, type LazyDockerClient } from './client.ts';
 import { type ConfigPlace, configPlacesOf, isConfigFilePath, isEnvFilePath, sourceOfPath } from './config-paths.ts';
 import type { ContainerSettings } from './container.ts';
@@ -35,6 +36,8 @@ interface FileDigests {
   /** Of its name and its content. */
   readonly digest: string;
   readonly contentDigest: string;
+  /** Absent if a written repair could not edit it. */
+  readonly text?: string | undefined;
   readonly writtenAtMs: number;
 }
 
@@ -60,8 +63,8 @@ interface WatchedPlace extends ConfigPlace {
 }
 
 /**
- * Reads each container's mounted configuration at first, and again when it has been written. It keeps only digests of the
- * files, their hosts and their secrets.
+ * Reads each container's mounted configuration at first, and again when it has been written. Of their hosts and secrets, it
+ * keeps only digests.
  */
 export class MountedConfigs {
   readonly #docker: LazyDockerClient;
@@ -161,6 +164,7 @@ export class MountedConfigs {
         source: sourceOfPath(info, path).source,
         digest: createHash('sha256').update(posix.basename(path)).update(content).digest('hex'),
         contentDigest: hash('sha256', content),
+        text: isEditableFile(path, content) ? content.toString() : undefined,
         writtenAtMs: isPlausible ? Math.min(writtenAtMs, nowMs) : startedAtMs > unchangedAtMs ? startedAtMs : nowMs,
       };
     });

@@ -1,4 +1,5 @@
 import type { IncidentId } from '../entity.ts';
+import { restoresFile } from '../plans/prepared-steps.ts';
 import { shellQuote } from '../strings/shell-quote.ts';
 
 /* The steps of a repair in `commands.yaml` that does more than run one command. */
@@ -61,6 +62,8 @@ export function stepText(step: RepairStep): string {
     return step.value === null
       ? `remove the variable ${step.variable} of ${place}`
       : `set the variable ${step.variable} of ${place} to ${JSON.stringify(step.value)}`;
-  const edit = `in ${step.file} of ${place}, replace ${JSON.stringify(step.before)} by ${JSON.stringify(step.after)}`;
+  const edit = restoresFile(step)
+    ? `give ${step.file} of ${place} its earlier text`
+    : `in ${step.file} of ${place}, replace ${JSON.stringify(step.before)} by ${JSON.stringify(step.after)}`;
   return step.restarts ? `${edit}, and restart it` : edit;
 }

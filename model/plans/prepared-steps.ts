@@ -5,8 +5,12 @@ import type { FieldSource } from '../changes/field-source.ts';
 export type SettingEdit =
   /** A null value removes the variable. */
   | { readonly kind: 'variable'; readonly name: string; readonly value: string | null }
-  /** `path` is the file as the container sees it, and `before` must occur in it exactly once. */
+  /** `path` is the file as the container sees it, and `before` must occur in it exactly once, unless it `restoresFile`. */
   | { readonly kind: 'file'; readonly path: string; readonly before: string; readonly after: string };
+
+/** An edit without any text gives the file back what it held before its last change. The plan cannot hold that: it may have secrets. */
+export const restoresFile = ({ before, after }: { readonly before: string; readonly after: string }): boolean =>
+  before === '' && after === '';
 
 /** A command that is bound to one container. The plan's hash covers every field. */
 export interface PreparedCommand {

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { FileTexts } from '../../engines/docker/changes/file-texts.ts';
 import { editablePathOf, fileAtSide, prepareFileEdit } from '../../engines/shared/written/file-edit.ts';
 import { RefusedStepError } from '../../engines/shared/written/refused-step.ts';
 import { addedSettingsIn } from '../../engines/shared/written/setting-diff.ts';
@@ -105,4 +106,43 @@ test.each([
   ['-host: elsewhere', undefined],
 ])('the unknown host that %j adds is %s', (line, host) => {
   expect(unknownHostIn(addedSettingsIn([line]), new Set(['db']))).toBe(host);
+});
+
+describe('an edit without any text', () => {
+  const restore = editOf('', '');
+  const earlier = 'driver = pgsql\npassword = plain-horse-42\nuser = app\n';
+  const cut = 'driver = pgsql\npassword = plain-hor';
+
+  test('gives a file its earlier text, also in a masked line, and can be undone', () => {
+    const prepared = prepareFileEdit(restore, cut, [cut, earlier]);
+    expect(prepared.diff).toEqual([
+      ' driver = pgsql',
+      '-password = [secret]',
+      '+password = [secret]',
+      '+user = app',
+      '+',
+    ]);
+    expect(JSON.stringify(prepared)).not.toContain('plain-hor');
+    expect(fileAtSide(cut, restore, prepared.revision, 'after', [cut, earlier])).toBe(earlier);
+    expect(fileAtSide(earlier, restore, prepared.revision, 'before', [earlier, cut, earlier])).toBe(cut);
+    expect(fileAtSide(`${cut}#`, restore, prepared.revision, 'after', [`${cut}#`, cut, earlier])).toBeNull();
+  });
+
+  test.each([
+    ['no text is on record', []],
+    ['it has never changed', [cut]],
+    ['its last change has not been seen yet', [earlier, 'older']],
+  ])('is refused if %s', (_, known) => {
+    expect(codeOf(() => prepareFileEdit(restore, cut, known))).toBe('WRITTEN_INVALID');
+  });
+});
+
+test('the texts of files are bounded, and one that cannot be kept ends those before it', () => {
+  const texts = new FileTexts();
+  for (const text of ['1', '2', '2', '3', '4']) texts.note('/a', text);
+  expect(new FileTexts(texts.stored()).of('/a')).toEqual(['4', '3', '2']);
+  texts.note('/a', undefined);
+  expect(texts.of('/a')).toEqual([]);
+  for (let file = 0; file < 30; file++) texts.note(`/${file}`, 'x'.repeat(100_000));
+  expect([texts.stored().length, texts.of('/29').length]).toEqual([20, 1]);
 });

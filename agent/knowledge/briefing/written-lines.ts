@@ -5,6 +5,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, PlanStep } from '../../../model/plan.ts';
 import { planTitleOf, someNamesOf } from '../../../model/plans/plan-title.ts';
+import { restoresFile } from '../../../model/plans/prepared-steps.ts';
 import { shortPlanHash, type WrittenLine } from '../../../model/plans/written-line.ts';
 import type { PreparedCommand, PreparedSetting } from '../../../model/plans/written-repair.ts';
 import { isDeniedByPolicyOrEngine, isReadingPlan, isWrittenPlan } from '../../../model/plans/written-steps.ts';
@@ -88,6 +89,10 @@ function commandLines(command: PreparedCommand, number: Statement, isByHand: boo
   ];
 }
 
+const restoresMasked = phrase(
+  'This is the text from before its last change. A masked part goes back too, even a password that was changed on purpose.',
+);
+
 function settingLines(
   setting: PreparedSetting,
   target: EntityRef,
@@ -102,6 +107,7 @@ function settingLines(
       ? heading(phrase('{0}: edit the file {1} of {2}'), number, edit.path, place)
       : heading(phrase('{0}: change the variable {1} of {2}'), number, edit.name, place),
     ...diff.map((line) => exact('diff', line)),
+    ...(edit.kind === 'file' && restoresFile(edit) ? [warning(restoresMasked)] : []),
     ...lookAlikeWarning(diff.filter((line) => line.startsWith('+'))),
     ...(runsCode
       ? [

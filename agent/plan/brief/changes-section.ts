@@ -65,6 +65,9 @@ function isShown(scope: BriefScope, { entity, workloadIds }: RecordedChange): bo
   return scope.mayRead(entity) || workloadIds.every((id) => scope.mayRead(workloadRef(id)));
 }
 
+const howToRestoreFile =
+  'The menu has no undo for it, but a "file" step with "" as both "old" and "new" gives it its earlier text, also where that is masked';
+
 function describeChange(scope: BriefScope, change: RecordedChange, reading: SliReading | undefined): string {
   const { id, object, verb, by, isOwn, entity, ended, deploy, protection, traits, whyNot } = change;
   const fields = shownFieldsOf(change).map((field) => describeField(scope, field));
@@ -82,9 +85,7 @@ function describeChange(scope: BriefScope, change: RecordedChange, reading: SliR
     traits.includes('takes-back') && 'It takes back an earlier change',
     protection && `It is a protection: ${scope.quote(protection, 100)}`,
     ended && `NO LONGER IN EFFECT: ${ended.how === 'taken-back' ? 'undone' : 'overwritten'} ${ago(scope, ended.atMs)}`,
-    !ended &&
-      whyNot &&
-      (mayBeEdited ? 'The menu has no undo for it' : `The agent cannot undo it: ${scope.quote(whyNot, 100)}`),
+    !ended && whyNot && (mayBeEdited ? howToRestoreFile : `The agent cannot undo it: ${scope.quote(whyNot, 100)}`),
     workAfter(scope, loadedAtMs ?? change.atMs, ended?.atMs, reading),
   ];
   return parts.filter(Boolean).join('. ');

@@ -13,6 +13,7 @@ import type { MountedPlaceRead } from '../mounted-configs.ts';
 import { hostsOf } from '../replace/peers.ts';
 import { composeStepOf, type SeenContainer, setIdOfRun } from './compose-runs.ts';
 import { compareFiles, FileWriters } from './file-edits.ts';
+import { FileTexts, type StoredFileTexts } from './file-texts.ts';
 import { OwnWrites } from './own-writes.ts';
 import {
   agentAuthor,
@@ -53,6 +54,7 @@ interface StoredDockerHistory {
   readonly atMs: number;
   readonly workloads: readonly (readonly [string, KnownWorkload])[];
   readonly entries: readonly RecordedDockerChange[];
+  readonly texts?: StoredFileTexts;
 }
 
 type NewChange = Pick<RecordedDockerChange, 'kind' | 'workloadId' | 'atMs' | 'by' | 'edits' | 'earlier'> &
@@ -71,6 +73,7 @@ export class DockerChangeHistory {
   #host: HostSize = { cpuCores: 0, memoryBytes: 0 };
   readonly #ownWrites = new OwnWrites();
   readonly #fileWriters = new FileWriters();
+  #fileTexts = new FileTexts();
   /** Whether a recent history was stored; null until the store is read. */
   #wasStored: boolean | null = null;
   #saved: { readonly atMs: number; readonly entries: unknown } | null = null;
@@ -96,6 +99,11 @@ export class DockerChangeHistory {
 
   find(id: string): RecordedDockerChange | undefined {
     return this.#entries.find((entry) => entry.id === id);
+  }
+
+  /** The last texts of a mounted file, newest first and not redacted. */
+  textsOf(source: string): readonly string[] {
+    return this.#fileTexts.of(source);
   }
 
   /** The containers that recorded changes have replaced, oldest first, also from before the agent's start. */
@@ -176,6 +184,7 @@ export class DockerChangeHistory {
     const { digests, edits } = compareFiles(known.files, read);
     this.#hasChanged ||= !isDeepStrictEqual(known.files, digests);
     known.files = digests;
+    for (const { source, text } of read.files) if (this.#fileTexts.note(source, text)) this.#hasChanged = true;
     for (const { source: path, before, digest: after, contentDigest, writtenAtMs, verb } of edits) {
       const last = this.#entries.find((entry) => entry.kind === 'file' && entry.object.name === path);
       // The workloads that share a file share its change.
@@ -385,6 +394,7 @@ export class DockerChangeHistory {
     const stored = this.#store?.read() as StoredDockerHistory | null | undefined;
     if (!stored || nowMs - stored.atMs > changeHistoryLimits.ageMs) return false;
     this.#workloads = new Map(stored.workloads);
+    this.#fileTexts = new FileTexts(stored.texts);
     // JSON drops the side of an edit that is undefined.
     this.#entries = stored.entries.map((entry) => ({
       ...entry,
@@ -399,7 +409,8 @@ export class DockerChangeHistory {
     if (this.#saved?.entries === entries && !this.#hasChanged && nowMs - this.#saved.atMs < hourMs) return;
     this.#saved = { atMs: nowMs, entries };
     this.#hasChanged = false;
-    this.#store?.write({ atMs: nowMs, workloads: [...this.#workloads], entries } satisfies StoredDockerHistory);
+    const texts = this.#fileTexts.stored();
+    this.#store?.write({ atMs: nowMs, workloads: [...this.#workloads], entries, texts } satisfies StoredDockerHistory);
   }
 }
 

@@ -1,11 +1,10 @@
-import { isUtf8 } from 'node:buffer';
 import { existsSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { posix } from 'node:path';
 import type { ContainerInspectInfo } from 'dockerode';
 import { phrase } from '../../../model/messages/language.ts';
 import { holds } from '../../../model/refusals/host-control.ts';
-import { editedFileBytesMax, fileProblems } from '../../shared/written/file-edit.ts';
+import { fileProblems, isEditableText } from '../../shared/written/file-edit.ts';
 import { refusedStep } from '../../shared/written/refused-step.ts';
 import type { DockerActionCall } from '../action-call.ts';
 import { containerInstanceIdOf } from '../container.ts';
@@ -91,7 +90,7 @@ export async function readTextFile({ docker, signal }: Access, container: Contai
   if (archive === null) throw refusedStep('WRITTEN_INVALID', problems.missing, path, containerInstanceIdOf(container));
   const [first] = tarFiles(archive, Object.values(tarTypes));
   const [file] = tarFiles(archive);
-  const isText = file && isUtf8(file.content) && !file.content.includes(0) && file.content.length <= editedFileBytesMax;
-  if (!isText || file.name !== first?.name) throw refusedStep('WRITTEN_INVALID', fileProblems.notText, path);
+  if (!file || !isEditableText(file.content) || file.name !== first?.name)
+    throw refusedStep('WRITTEN_INVALID', fileProblems.notText, path);
   return { text: file.content.toString(), writtenAtMs: file.writtenAtMs };
 }

@@ -6,6 +6,7 @@ import {
   partialActionResponse,
   refusedActionResponse,
 } from '../../../model/actions/action-answer.ts';
+import { restoresFile } from '../../../model/plans/prepared-steps.ts';
 import type { PreparedSetting } from '../../../model/plans/written-repair.ts';
 import { holds } from '../../../model/refusals/host-control.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
@@ -63,8 +64,8 @@ export async function previewDockerFile(
   const path = editablePathOf(await resolvedPathOf(preview, container, editablePathOf(edit.path)));
   const { mount, below, hostPath, users } = confinedPlaceOf(preview, preview.members, own, path);
   const { text } = await readTextFile(preview, container, path);
-  const { line, ...prepared } = prepareFileEdit({ ...edit, path }, text);
-  await assertHostsOfApplication(preview, addedSettingsIn(prepared.diff), text);
+  const { line, ...prepared } = prepareFileEdit({ ...edit, path }, text, preview.changes?.textsOf(hostPath));
+  if (!restoresFile(edit)) await assertHostsOfApplication(preview, addedSettingsIn(prepared.diff), text);
   await writerFor(preview, container, preview.members);
   const owner = mount.Type === 'bind' ? hostPath : `volume ${mount.Name?.replace(/^([\da-f]{12})[\da-f]{52}$/, '$1')}`;
   return {
@@ -81,11 +82,12 @@ export async function previewDockerFile(
 const outdatedAmong = (own: Members, writtenAtMs: number): Members =>
   own.filter(({ State }) => Date.parse(State.StartedAt) < writtenAtMs + secondMs);
 
-async function fileOf(call: SettingCall, [container]: Replicas, edit: FileEdit) {
+async function fileOf(call: SettingCall, [container]: Replicas, edit: FileEdit, { changes }: WrittenStepOptions) {
   const { setting, restore } = call.spec.params;
   assertReadable(container);
   const file = await readTextFile(call, container, edit.path);
-  return { ...file, wanted: fileAtSide(file.text, edit, setting.revision, restore) };
+  const known = changes?.textsOf(mountedPlaceOf(container, edit.path).hostPath);
+  return { ...file, wanted: fileAtSide(file.text, edit, setting.revision, restore, known) };
 }
 
 export async function changeDockerFile(
@@ -96,7 +98,7 @@ export async function changeDockerFile(
   options: WrittenStepOptions & { readonly temporaries: TemporaryContainers },
 ): Promise<EngineActionResponse> {
   const { mount, below } = confinedPlaceOf(options, members, own, edit.path);
-  const { text, wanted, writtenAtMs } = await fileOf(call, own, edit);
+  const { text, wanted, writtenAtMs } = await fileOf(call, own, edit, options);
   if (wanted === null) return refusedActionResponse(`${edit.path} has been changed since this setting was prepared`);
   const restarts = call.spec.params.setting.applies === 'restart';
   const refusal = restarts ? refuseIfContainerTerminating(call, own) : null;
@@ -157,8 +159,9 @@ export async function readBackDockerFile(
   call: SettingCall,
   own: Replicas,
   edit: FileEdit,
+  options: WrittenStepOptions,
 ): Promise<EngineActionResponse> {
-  const { text, wanted, writtenAtMs } = await fileOf(call, own, edit);
+  const { text, wanted, writtenAtMs } = await fileOf(call, own, edit, options);
   if (wanted === null) return partialActionResponse(`${edit.path} is neither as before nor as wanted`);
   if (wanted !== text) return refusedActionResponse(`${edit.path} was not written`);
   const left = call.spec.params.setting.applies === 'restart' ? outdatedAmong(own, writtenAtMs - secondMs) : [];

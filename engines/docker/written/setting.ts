@@ -47,8 +47,11 @@ export async function changeDockerSetting(
     : changeDockerVariable(call, members, own, edit);
 }
 
-export async function readBackDockerSetting(call: SettingCall): Promise<EngineActionResponse> {
+export async function readBackDockerSetting(
+  call: SettingCall,
+  options: WrittenStepOptions,
+): Promise<EngineActionResponse> {
   const { edit } = call.spec.params.setting;
   const own = replicasOf(await readMembers(call), call.spec.target);
-  return edit.kind === 'file' ? readBackDockerFile(call, own, edit) : readBackDockerVariable(call, own, edit);
+  return edit.kind === 'file' ? readBackDockerFile(call, own, edit, options) : readBackDockerVariable(call, own, edit);
 }

@@ -1,6 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { hash } from 'node:crypto';
 import { posix } from 'node:path';
 import { phrase } from '../../../model/messages/language.ts';
+import { restoresFile } from '../../../model/plans/prepared-steps.ts';
 import type { PreparedSetting, SettingEdit } from '../../../model/plans/written-repair.ts';
 import { whyNotShown } from '../../../model/refusals/shown-text.ts';
 import { refusalOfLabelIn } from '../../../model/refusals/written-text.ts';
@@ -22,6 +24,7 @@ export const fileProblems = {
   credentials: phrase('{0} may hold credentials, so it is neither read nor edited. A person must change it'),
   notText: phrase('{0} is not a UTF-8 text file of at most 120 KiB. Use a command'),
   absent: phrase('The text to replace does not occur in {0}. Copy it exactly, with its indentation'),
+  noEarlier: phrase('No earlier text of {0} is on record. Name the text to replace, or undo its change'),
   repeated: phrase('The text to replace occurs more than once in {0}. Include a neighbouring line'),
   hidden: phrase('The edit of {0} touches a secret or an IP address, which a diff cannot show. Leave that part alone'),
 };
@@ -29,6 +32,12 @@ export const fileProblems = {
 /** Such a file may hold a secret with nothing around it by which the redactor would know. */
 const credentialFile =
   /secret|credential|passw|token|shadow|\/\.(ssh|gnupg|aws|kube|docker)\/|\.(key|pem|p12|jks|keytab|pgpass|netrc|erlang\.cookie)$|\/id_\w+$|userlist/i;
+
+export const isEditableText = (content: Buffer): boolean =>
+  isUtf8(content) && !content.includes(0) && content.length <= editedFileBytesMax;
+
+export const isEditableFile = (path: string, content: Buffer): boolean =>
+  !credentialFile.test(path) && isEditableText(content);
 
 /** @returns the path without `.` and `..` */
 export function editablePathOf(path: string): string {
@@ -59,15 +68,38 @@ function onlyPlaceOf(part: string, text: string, path: string): number {
   return at;
 }
 
+type PreparedFileEdit = Pick<PreparedSetting, 'edit' | 'previous' | 'diff' | 'revision' | 'runsCode'> & {
+  readonly line: number;
+};
+
+/** The texts that a file has had, without redaction, newest first. */
+type KnownTexts = readonly string[];
+
+/** The earlier text is the owner's own, so it may differ in lines that the diff can only show masked. */
+function prepareRestore(edit: FileEdit, text: string, [present, earlier]: KnownTexts): PreparedFileEdit {
+  if (present !== text || earlier === undefined)
+    throw refusedStep('WRITTEN_INVALID', fileProblems.noEarlier, edit.path);
+  for (const one of [text, earlier]) learnSettingSecrets(posix.basename(edit.path), one);
+  const real = { before: text.split(/\r?\n/), after: earlier.split(/\r?\n/) };
+  const diff = settingDiff(shownTextOf(text).split('\n'), shownTextOf(earlier).split('\n'), real);
+  return {
+    edit,
+    previous: null,
+    diff,
+    revision: `${digestOf(text)}-${digestOf(earlier)}`,
+    runsCode: fileEditRunsCode(edit.path, earlier, diff),
+    line: real.after.findIndex((line, index) => line !== real.before[index]) + 1 || real.after.length,
+  };
+}
+
 /**
  * Applies an edit to a file in memory. Its diff is that of the redacted file, so it is refused unless it changes the
  * redacted file exactly as it changes the real one.
  * @param text the unredacted file
  */
-export function prepareFileEdit(
-  { path, ...given }: FileEdit,
-  text: string,
-): Pick<PreparedSetting, 'edit' | 'previous' | 'diff' | 'revision' | 'runsCode'> & { readonly line: number } {
+export function prepareFileEdit(given: FileEdit, text: string, known: KnownTexts = []): PreparedFileEdit {
+  if (restoresFile(given)) return prepareRestore(given, text, known);
+  const { path } = given;
   const [before, after] = [withEndings(given.before, '\n'), withEndings(given.after, '\n')];
   throwIfRefused(refusalOfLabelIn(`${before}\n${after}`));
   learnSettingSecrets(posix.basename(path), text);
@@ -92,13 +124,21 @@ export function prepareFileEdit(
 }
 
 /** The file as it is before or after an edit, given either of the two; null if it has changed in another way. */
-export function fileAtSide(text: string, edit: FileEdit, revision: string, side: 'before' | 'after'): string | null {
+export function fileAtSide(
+  text: string,
+  edit: FileEdit,
+  revision: string,
+  side: 'before' | 'after',
+  known: KnownTexts = [],
+): string | null {
   const [before, after, at] = revision.split('-');
   const [digests, other] = [{ before, after }, side === 'after' ? 'before' : 'after'] as const;
   if (digestOf(text) === digests[side]) return text;
   if (digestOf(text) !== digests[other]) return null;
-  const results = ['\n', '\r\n'].map((ending) =>
-    spliced(text, Number(at), withEndings(edit[other], ending), withEndings(edit[side], ending)),
-  );
+  const results = restoresFile(edit)
+    ? known
+    : ['\n', '\r\n'].map((ending) =>
+        spliced(text, Number(at), withEndings(edit[other], ending), withEndings(edit[side], ending)),
+      );
   return results.find((result) => digestOf(result) === digests[side]) ?? null;
 }

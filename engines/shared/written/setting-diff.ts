@@ -18,13 +18,14 @@ const whyNotShownInDiff = (line: string) => whyNotFaithful(line.replaceAll('\t',
 
 /**
  * The lines that differ, between as much context as fits.
+ * @param real the same lines without redaction, if a line can change in its masked part alone
  * @throws if a person could not read all of them
  */
-export function settingDiff(before: readonly string[], after: readonly string[]): string[] {
+export function settingDiff(before: readonly string[], after: readonly string[], real = { before, after }): string[] {
   const shorter = Math.min(before.length, after.length);
   let [head, tail] = [0, 0];
-  while (head < shorter && before[head] === after[head]) head += 1;
-  while (head + tail < shorter && before.at(-1 - tail) === after.at(-1 - tail)) tail += 1;
+  while (head < shorter && real.before[head] === real.after[head]) head += 1;
+  while (head + tail < shorter && real.before.at(-1 - tail) === real.after.at(-1 - tail)) tail += 1;
   const changed = [
     ...before.slice(head, before.length - tail).map((line) => `-${line}`),
     ...after.slice(head, after.length - tail).map((line) => `+${line}`),

@@ -20,6 +20,10 @@ export const writtenStepTexts = {
     '{0}은(는) 마운트 밖을 가리키는 링크이므로 따라가지 않습니다. 파일 자체를 지정하세요',
   'A path on the host that {0} mounts no longer exists. A person must restore it first':
     '{0}이(가) 마운트하는 호스트 경로가 더 이상 없습니다. 먼저 사람이 복원해야 합니다',
+  'No earlier text of {0} is on record. Name the text to replace, or undo its change':
+    '{0}의 이전 내용이 기록되어 있지 않습니다. 바꿀 텍스트를 지정하거나 변경을 되돌리세요',
+  'This is the text from before its last change. A masked part goes back too, even a password that was changed on purpose.':
+    '마지막 변경 이전의 내용입니다. 가려진 부분도 함께 돌아가며, 일부러 바꾼 비밀번호도 마찬가지입니다.',
   'The replicas have different values of {0}, so one undo could not restore them':
     '레플리카마다 {0} 값이 달라 한 번의 되돌리기로 복원할 수 없습니다',
   'No image of the application has sh, which is needed to write a file of {0}':
