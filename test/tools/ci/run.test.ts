@@ -48,8 +48,9 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
   });
 
   test('the commands that a run prints for what it left out run exactly the rest', () => {
-    const { status, files, leftOut } = run([]);
+    const { status, calls, files, leftOut } = run([]);
     expect(status).toBe(0);
+    expect(new Set(calls.match(/--shard=\d\/6/g)).size).toBe(6);
     expect([...files, ...run(leftOut).files].sort()).toEqual(liveFiles);
   });
 
@@ -59,6 +60,7 @@ describe.runIf(process.platform === 'linux')('.ci/run', () => {
       expect(calls).toContain(command);
     expect(files.join(' ')).toMatch(/^\S+simulator\S+ \S+containers\S+ (\S+conformance\S+ ){2}\S+repairs\S+$/);
     expect(stdout).toContain('after minute 0');
+    expect(stdout).toMatch(/simulation +# only 1 of its 6 parts/);
   });
 
   test.each([
