@@ -26,14 +26,17 @@ export interface BriefJob {
   readonly folder: ReplyFolder | null;
 }
 
-export interface BriefResult extends Score {
-  readonly firstPageAfterMs: number | null;
+export interface ModelUsage {
   readonly requests: number;
   /** Of prompts and replies, at three bytes a token. */
   readonly tokens: number;
   /** The name of the request that has no reply yet. The score is then partly that of the rules. */
   readonly unanswered: string | null;
   readonly replies: readonly StoredReply[];
+}
+
+export interface BriefResult extends Score, ModelUsage {
+  readonly firstPageAfterMs: number | null;
   /** In a healthy recording: whether anything was offered, and whether the model chose an action for a false alarm. */
   readonly healthy?: { readonly isOffered: boolean; readonly actsOnFalseAlarm: boolean | null };
 }
@@ -41,9 +44,8 @@ export interface BriefResult extends Score {
 /** The false alarm comes this far into a healthy recording. */
 const falseAlarmRatio = 0.7;
 
-/** Replays a recording with `llm.plans`. The model's replies come from files. */
-export async function playWithReplies({ stack, truth, folder }: BriefJob): Promise<BriefResult> {
-  const recording = readRecording(stack, truth.id);
+/** A model whose replies come from files. `usageOf` says what it has been asked so far. */
+export function modelOfFiles({ stack, truth, folder }: BriefJob) {
   const stored = folder === null ? (readStoredReplies(stack.name)[truth.id] ?? []) : [];
   const [replies, tokens]: [StoredReply[], number[]] = [[], []];
   let unanswered: string | null = null;
@@ -59,7 +61,15 @@ export async function playWithReplies({ stack, truth, folder }: BriefJob): Promi
     else unanswered = name;
     return text;
   };
-  const modelOn = standInFor(replyTo);
+  const usageOf = (): ModelUsage => ({ requests: tokens.length, tokens: sum(tokens), unanswered, replies });
+  return { modelOn: standInFor(replyTo), usageOf };
+}
+
+/** Replays a recording with `llm.plans`. */
+export async function playWithReplies(job: BriefJob): Promise<BriefResult> {
+  const { stack, truth, folder } = job;
+  const recording = readRecording(stack, truth.id);
+  const { modelOn, usageOf } = modelOfFiles(job);
   const { agentStartsAtMs, endsAtMs } = recording;
   let falseAlarm: LanguageModelRequest | null = null;
   const watch = (daemon: Daemon, nowMs: number) => {
@@ -76,7 +86,7 @@ export async function playWithReplies({ stack, truth, folder }: BriefJob): Promi
   const [faultAtMs = 0] = recording.faultsAtMs;
   const page = journal.find((one) => one.type === 'notification' && one.kind === 'page' && one.atMs >= faultAtMs);
   const firstPageAfterMs = page ? page.atMs - faultAtMs : null;
-  const usage = { firstPageAfterMs, requests: tokens.length, tokens: sum(tokens), unanswered, replies };
+  const usage = { firstPageAfterMs, ...usageOf() };
   return { ...scoreJournal(stack, truth, recording, journal), ...usage, ...(healthy && { healthy }) };
 }
 

@@ -1,7 +1,5 @@
 /** A child of `first-pages.ts`, which replays one case for each message. */
 import { serveJobs } from '../../process-pool.ts';
-import { readRecording } from '../recording.ts';
-import { replayFirstPage } from './first-page.ts';
-import type { ReplayJob } from './replay-process.ts';
+import { replayPages } from './first-page.ts';
 
-serveJobs(({ stack, truth }: ReplayJob) => replayFirstPage(stack, readRecording(stack, truth.id)));
+serveJobs(replayPages);
