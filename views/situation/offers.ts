@@ -4,9 +4,10 @@ import {
   type RemediationBlock,
   remediationBlocksOfDecision,
 } from '../../agent/knowledge/blocks.ts';
+import { decisionsFor } from '../../agent/knowledge/cures.ts';
 import { silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
-import { decisionsMadeFor, whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
+import { whyNotOfferedAgain } from '../../agent/plan/proposals/offered-again.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import { t } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
@@ -64,7 +65,7 @@ export function canOfferAgain(sources: SituationSources, decision: Decision): bo
 
 /** The agent's latest repair of an incident that can be offered again; none while another request can be answered. */
 export function repairToOfferAgain(sources: SituationSources, id: IncidentId): Decision | undefined {
-  const all = decisionsMadeFor(sources.knowledge, id);
+  const all = decisionsFor(sources.knowledge, id);
   if (all.some((one) => isAwaitingAnswer(one, sources.nowMs) && !lacksApprover(sources, one))) return undefined;
   return all.findLast((one) => !['person', 'mcp'].includes(chooserOf(one.plan)) && canOfferAgain(sources, one));
 }

@@ -5,6 +5,7 @@ import { isPageOnlyPlan } from '../../../model/plan.ts';
 import type { Approval, Operator } from '../../../model/plans/approval.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { describeFootprintChange } from '../../guard/footprint.ts';
+import { decisionsFor } from '../../knowledge/cures.ts';
 import { isRequestIncident } from '../../knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
 import { type ProposalRefusal, proposalRefusal } from './refusal.ts';
@@ -21,16 +22,11 @@ function isClosedRequest({ plan, approval, actions, outcome }: Decision): boolea
 
 const numberOf = ({ id }: Decision): number => Number(id.slice('D-'.length));
 
-/** Oldest first. An incident's own list has a proposal only once it runs. */
-export function decisionsMadeFor({ decisions }: Knowledge, id: IncidentId): Decision[] {
-  return [...decisions.values().filter(({ plan }) => plan.incidentId === id)].sort((a, b) => numberOf(a) - numberOf(b));
-}
-
 /** The named decision, or the latest rejected or expired one of the named incident. */
 export function closedRequestOf(knowledge: Knowledge, id: DecisionId | IncidentId): Decision | ProposalRefusal {
   const found =
     knowledge.decisions.get(id as DecisionId) ??
-    decisionsMadeFor(knowledge, id as IncidentId).findLast(isClosedRequest);
+    decisionsFor(knowledge, id as IncidentId).findLast(isClosedRequest);
   return found ?? nothingToOffer(id);
 }
 
@@ -54,7 +50,7 @@ export function whyNotOfferedAgain(
   // The incident of an order ends with its request.
   if (found?.resolvedAtMs !== null || isRequestIncident(found))
     return proposalRefusal('INCIDENT_NOT_OPEN', statement('not-open', { incident }), statement('see-incidents'));
-  const all = decisionsMadeFor(knowledge, incident);
+  const all = decisionsFor(knowledge, incident);
   const explain = (other: Decision) => statement('command', { command: `homeostat why ${other.id}` });
   // Only the latest answer to a repair counts, or an earlier request would be a way round a later rejection.
   const later = all.findLast(
