@@ -43,6 +43,7 @@ test.each([
 test('the values hold no secret or local path, and the command names the scanned cluster', async () => {
   const { init, read, folder } = await clusterWith(shop);
   const { stdout } = await init('--llm anthropic');
+  expect(stdout).toContain('`writtenRepairNamespaces`');
   expect(stdout).toContain(`KUBECONFIG=${folder}/kubeconfig helm install`);
   expect(stdout).toContain(`-f ${folder}/out/helm-values.yaml --kube-context lab`);
   expect(read()).not.toMatch(/hunter2|kubeconfig|\.\//);

@@ -21,7 +21,7 @@ interface ScannedCluster extends KubeClusterAccess {
 /** The keys of the written configuration that differ inside the cluster. */
 interface WrittenConfig {
   readonly integrations: readonly { readonly kind: string; readonly url?: string; readonly looks?: boolean }[];
-  readonly llm?: { readonly baseUrl: string };
+  readonly llm?: { readonly baseUrl: string; readonly writesRepairs?: boolean };
 }
 
 /** Also the name of its namespace. */
@@ -88,6 +88,9 @@ function installationOf(scanned: ScannedCluster, request: InstallRequest): Insta
         : t`No application was found, so the chart grants no write permissions. Add its namespace to \`writeNamespaces\`.`,
       notes,
       llm?.baseUrl === '' ? addressNote('config.llm.baseUrl') : [],
+      llm?.writesRepairs
+        ? t`Pages show the model's commands for you to run. To let the agent run one that you approve, add its namespace to \`writtenRepairNamespaces\`, whose permissions can read every Secret there.`
+        : [],
       keyVariable ? t`The pod reads the model's API key when it starts, from: ${createKey}` : [],
     ].flat(),
   };

@@ -117,6 +117,8 @@ export const discoveryTexts: Readonly<Record<string, string>> = {
     '차트는 다음에서만 쓰기 권한을 부여합니다: {0} (`writeNamespaces`).',
   'No application was found, so the chart grants no write permissions. Add its namespace to `writeNamespaces`.':
     '애플리케이션을 찾지 못해 차트가 쓰기 권한을 부여하지 않습니다. 해당 네임스페이스를 `writeNamespaces`에 추가하세요.',
+  "Pages show the model's commands for you to run. To let the agent run one that you approve, add its namespace to `writtenRepairNamespaces`, whose permissions can read every Secret there.":
+    '호출 메시지에는 직접 실행할 수 있도록 모델의 명령이 표시됩니다. 승인한 명령을 에이전트가 실행하게 하려면 해당 네임스페이스를 `writtenRepairNamespaces`에 추가하세요. 이 권한으로는 그곳의 모든 Secret을 읽을 수 있습니다.',
   "The pod reads the model's API key when it starts, from: {0}":
     '파드는 시작할 때 다음에서 모델의 API 키를 읽습니다: {0}',
   'Before you install, set `{0}` in the values to an address that pods can reach.':
