@@ -79,6 +79,7 @@ import { repairTexts } from './ko/repair.ts';
 import { restoreTexts } from './ko/restore.ts';
 import { resumePointTexts } from './ko/resume-points.ts';
 import { reviewTexts } from './ko/review.ts';
+import { routeTexts } from './ko/routes.ts';
 import { riskTexts } from './ko/risks.ts';
 import { roleTexts } from './ko/roles.ts';
 import { runbookTexts } from './ko/runbooks.ts';
@@ -209,6 +210,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...exhaustionTexts,
   ...commandDraftTexts,
   ...reviewTexts,
+  ...routeTexts,
   ...commandRunTexts,
   ...commandsFileTexts,
   ...briefSettingTexts,

@@ -1,4 +1,5 @@
 import type { Statement } from '../statement.ts';
+import type { FailingRoute } from './route.ts';
 
 export const sliSources = ['slo', 'metric', 'access-log', 'probe'] as const;
 /** No collector reports the last two. The agent derives them from the rates of an engine or a profile, and from a log line. */
@@ -28,6 +29,8 @@ export interface Sli extends WorkMeasure {
   readonly workloadId: string;
   /** Counts from pushed telemetry, and from log text that the owner has not listed as trusted, are weak evidence. */
   readonly isTrusted: boolean;
+  /** It counts only this route. Such an SLI exists from the time that the route fails until shortly after its recovery. */
+  readonly route?: FailingRoute;
 }
 
 /** What the agent's core must know of the configuration's `slis`. A workload may have any of its names. */
