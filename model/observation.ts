@@ -9,6 +9,7 @@ import type { RequestLine } from './logs/access-line.ts';
 import type { ResourceType } from './prediction/resource.ts';
 import type { RunEnd } from './prediction/run-ends.ts';
 import type { EventProvenance, SecurityEvent } from './security/event.ts';
+import type { RouteCount } from './telemetry/route.ts';
 import type { WorkCounts, WorkMeasure } from './telemetry/sli.ts';
 
 export type { TrustLevel, UnverifiedSource } from './telemetry/trust.ts';
@@ -223,6 +224,8 @@ export interface WorkObservation extends ObservationBase, WorkCounts {
   readonly measure: WorkMeasure;
   /** Requests that were turned away as the client's mistake, such as with 404. They are in neither count. */
   readonly rejected?: number;
+  /** The same requests by route, including those that were turned away. */
+  readonly routes?: readonly RouteCount[];
   readonly fromMs: number;
 }
 

@@ -38,6 +38,7 @@ import { createSeriesStore } from './series-store.ts';
 import type { AppendSampleResult, SeriesStore } from './series-store-types.ts';
 import type { DeclaredDependencies } from './service-edges.ts';
 import { AccessLogs } from './slis/access-logs.ts';
+import { Routes } from './slis/routes/routes.ts';
 import { WorkHistory } from './slis/work-history.ts';
 import type { SloEventHistory } from './slo-events.ts';
 import { buildSourceIngestionFilters, type SourceIngestionFilters, type SourceStates } from './sources.ts';
@@ -124,6 +125,7 @@ export interface Monitor extends TelemetryStore {
   readonly pushed: TelemetryStore;
   /** The SLIs of every source. Each says whether it is trusted. */
   readonly work: WorkHistory;
+  readonly routes: Routes;
   /** The recent experiments that have returned. Their rollouts cancel out, and are no changes. */
   returnedExperiments: readonly { workloadIds: readonly string[]; fromMs: number; toMs: number }[];
   readonly activity: Activity;
@@ -238,6 +240,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     latencyMs: new Map(),
     eventRetentionMs: options.eventRetentionMs ?? 30 * minuteMs,
     work: new WorkHistory(),
+    routes: new Routes(),
     returnedExperiments: [],
     activity: new Activity(),
     calls: new CallMap(),

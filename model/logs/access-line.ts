@@ -11,6 +11,7 @@ export interface RequestLine {
   readonly path?: string | undefined;
   /** Undefined if the format has none. */
   readonly userAgent?: string | undefined;
+  /** The caller's address, without its port. */
   readonly client?: string | undefined;
   /** Undefined in the line that announces a request. */
   readonly status?: number | undefined;
@@ -38,8 +39,8 @@ const istioEnd = String.raw`(?: "[^"]*" "[^"]*" "[^"]*" (?<cluster>\S+) \S+ \S+ 
 /** Each is anchored, so that it takes the status from its place, and never from a text that a client sent. */
 const textFormats = (
   [
-    ['gin', String.raw`^\[GIN\] [^|]*\| *${status} *\|[^|]*\|[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`],
-    ['haproxy', String.raw`^[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`],
+    ['gin', String.raw`^\[GIN\] [^|]*\| *${status} *\|[^|]*\| *(?<client>[^|\s]*)[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`],
+    ['haproxy', String.raw`^(?:(?<client>[\d.]+:\d+) )?[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`],
     [
       'envoy',
       String.raw`^\[\d{4}-[\d-]+T[^\]]*\] ${request} (?<status>\d{3}|0) [A-Z,-]+ (?:\S+ \S+ "[^"]*" )?[\d -]+"(?<forwardedFor>[^"]*)" "(?<userAgent>[^"]*)"${istioEnd}`,
@@ -47,19 +48,24 @@ const textFormats = (
     // nginx, Apache, Traefik, gunicorn, uvicorn, werkzeug and Django. A client's log has the server's URL before the request.
     [
       'common',
-      String.raw`^(?:(?<client>[\da-f.:]+) )?[^"]*(?=")(?<!://\S+ )${request} ${status}\b(?: \S+ "${quoted}" "(?<userAgent>${quoted})")?`,
+      String.raw`^(?:(?:INFO: +)?(?<client>[\da-f.:]+) )?[^"]*(?=")(?<!://\S+ )${request} ${status}\b(?: \S+ "${quoted}" "(?<userAgent>${quoted})")?`,
     ],
     ['morgan', String.raw`${prefix}${verb} (?<path>/\S*) (?:HTTP/[\d.]+ )?${status}(?: |$)`],
     ['serilog', String.raw`${prefix}HTTP "?${verb}"? "?(?<path>/[^"\s]*)"? responded ${status} in \d`],
     ['aspnet', String.raw`${prefix} *Request finished HTTP/[\d.]+ ${verb} ${target} (?:\S+ \S+ )?- ${status} `],
-    ['chi', String.raw`^[^"]*${request} from \S+ - ${status} \d+B in `],
-    ['fiber', String.raw`^[\d:]+ \| *${status} *\|[^|]*\|[^|]*\| *${verb} *\| *(?<path>/\S*)`],
+    ['chi', String.raw`^[^"]*${request} from (?<client>\S+) - ${status} \d+B in `],
+    ['fiber', String.raw`^[\d:]+ \| *${status} *\|[^|]*\| *(?<client>[^|\s]*)[^|]*\| *${verb} *\| *(?<path>/\S*)`],
     ['uwsgi', String.raw`^\[pid: [^/]*/[^/]*\] ${verb} (?<path>/\S*) => generated [^(]*\(HTTP/[\d.]+ ${status}\)`],
-    ['tornado', String.raw`${prefix}(?:\S*:)?${status} ${verb} (?<path>/\S*) \(\S+\) [\d.]+ms`],
+    ['tornado', String.raw`${prefix}(?:\S*:)?${status} ${verb} (?<path>/\S*) \((?<client>\S+)\) [\d.]+ms`],
+    // Gitea and Forgejo. The date and the place in the source have slashes.
+    [
+      'gitea',
+      String.raw`^(?:[\d/]+ [\d:.]+ )?(?:\S+ )?(?:\[[A-Z]\] )?(?:\[[\w-]+\] )?router: completed +${verb} +(?<path>/\S*) for (?<client>\S+), ${status} `,
+    ],
     ['phoenix', String.raw`${phoenixPrefix}Sent ${status} in \d`],
     ['phoenix', String.raw`${phoenixPrefix}${verb} (?<path>/\S*)$`],
     ['rails', String.raw`${railsPrefix}Completed ${status} [A-Za-z -]* in \d`],
-    ['rails', `${railsPrefix}Started ${verb} "(?<path>/[^"]*)" for `],
+    ['rails', String.raw`${railsPrefix}Started ${verb} "(?<path>/[^"]*)" for (?<client>\S*)`],
   ] as const
 ).map(([format, pattern]) => ({ format, pattern: new RegExp(pattern) }));
 
@@ -72,6 +78,7 @@ const fieldNames = {
   path: /^(http)?(req|request|xenvoyorigin(al)?)?(path|uri|url|urlpath|originalurl|target|route)$/,
   method: /^(http)?(req|request)?method$/,
   userAgent: /^(http)?(req|request)?(headers)?(useragent(original)?|ua)0?$/,
+  client: /^(http)?(req|request)?((client|remote)(ip|addr|address|host)|client|ip)$/,
   message: /^(request|msg|message|log)$/,
   id: /^(http|x)?(req|request|correlation)id$/,
   cluster: /^upstreamcluster$/,
@@ -135,9 +142,10 @@ function parseText(text: string): RequestLine | null | undefined {
 
 function requestLineOf(format: string, groups: Groups): RequestLine | null {
   if (isOutgoingCall(groups)) return null;
-  const [id, method, path, userAgent, client] = (['id', 'method', 'path', 'userAgent', 'client'] as const).map((name) =>
+  const [id, method, path, userAgent, peer] = (['id', 'method', 'path', 'userAgent', 'client'] as const).map((name) =>
     groups[name]?.slice(0, charsMax.word),
   );
+  const client = peer?.replace(/^\[(.*)\]:\d+$|^([^:]*):\d+$/, '$1$2') || undefined;
   const number = Number.parseInt(groups.status ?? '', 10);
   const answered = number > 0 ? number : noAnswerStatus;
   return { format, id, method, path, userAgent, client, status: groups.status === undefined ? undefined : answered };
@@ -170,7 +178,8 @@ function parseFields(fields: readonly Field[]): RequestLine | null | undefined {
   const isPart = path === undefined ? status !== undefined && field('path') === undefined : method !== undefined;
   if (!isWhole && !(isPart && id !== undefined)) return undefined;
   const route = { cluster: field('cluster'), forwardedFor: field('forwardedFor'), peer: field('peer') };
-  return requestLineOf(fieldsFormat, { id, method, path, status, userAgent: field('userAgent'), ...route });
+  const caller = { userAgent: field('userAgent'), client: field('client') };
+  return requestLineOf(fieldsFormat, { id, method, path, status, ...caller, ...route });
 }
 
 /** The object may follow a prefix, as in Caddy's console format. */

@@ -44,8 +44,8 @@ export function routeOf(method: string | undefined, path: string): string {
   return `${knownMethod.test(verb) ? `${verb} ` : ''}${route || '/'}`;
 }
 
-/** The SLI of a route has this prefix. No other SLI has a space in its name. */
-export const routeSliPrefix = 'route ';
+/** The name of a route's SLI begins with this. */
+export const routeSliPrefix = 'route: ';
 
 export const isRouteSignal = ({ kind, metric }: Pick<Signal, 'kind' | 'metric'>): boolean =>
   kind === 'bad-work' && metric !== null && metric.startsWith(routeSliPrefix);

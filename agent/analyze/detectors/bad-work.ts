@@ -17,11 +17,13 @@ import {
   isMostWorkLost,
   isStillFailing,
   isWorkLost,
+  raisesSignal,
   slisBeside,
 } from '../slis/bad-work.ts';
 import { readSli, type SliReading } from '../slis/read-sli.ts';
 import { markSuspectProbes } from '../slis/suspect-probes.ts';
 import type { UsualWork } from '../slis/usual-work.ts';
+import { watchFailingRoutes } from './failing-routes.ts';
 
 export interface BadWorkState {
   /** By the id of the SLI. */
@@ -34,6 +36,8 @@ export interface BadWorkState {
   unreadyAtMs: Map<string, number>;
   /** When each SLI last read as stalled. */
   stalledAtMs: Map<string, number>;
+  /** The SLIs of the routes that have been in an open incident. */
+  readonly routesInIncidents: Set<string>;
   checkedAtMs: number;
 }
 
@@ -43,6 +47,7 @@ export const createBadWorkState = (): BadWorkState => ({
   failingLogs: new Map(),
   unreadyAtMs: new Map(),
   stalledAtMs: new Map(),
+  routesInIncidents: new Set(),
   checkedAtMs: 0,
 });
 
@@ -50,7 +55,10 @@ const checkEveryMs = 3_000;
 /** So many failures of a new version that is ready, and not all at one moment, need no further wait. */
 const afterChange = { failuresMin: 20, overMsMin: 10_000 };
 
-/** Finds trusted SLIs whose work fails or has stalled, for longer than a restart explains or plainly since a change. */
+/**
+ * Finds trusted SLIs whose work fails or has stalled, for longer than a restart explains or plainly since a change, and
+ * routes that fail.
+ */
 export function findBadWork(context: AnalysisContext, state: BadWorkState): Finding[] {
   const { monitor, inventory, nowMs } = context;
   const hasProbeFailed = monitor.commands
@@ -58,6 +66,7 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
     .some(({ last, failingSinceMs }) => failingSinceMs !== null && last.observedAtMs >= state.checkedAtMs);
   if (Math.abs(nowMs - state.checkedAtMs) < checkEveryMs && !hasProbeFailed) return [...state.findings.values()];
   markSuspectProbes(context);
+  watchFailingRoutes(context, state.routesInIncidents);
   const slis = monitor.work.list();
   const unready =
     slis.length === 0
@@ -71,7 +80,7 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
   state.stalledAtMs = new Map(state.stalledAtMs.entries().filter(([, atMs]) => nowMs - atMs < changeShowsWithinMs));
   const usuals = new Map<string, UsualWork>();
   const found = slis
-    .filter(({ isTrusted }) => isTrusted)
+    .filter(raisesSignal)
     .flatMap((sli) => {
       const onsetMs = state.findings.get(sli.id)?.sinceMs ?? undefined;
       const usual = state.usuals.get(sli.id);
@@ -80,6 +89,7 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
       if (reading.reason === 'stalled') state.stalledAtMs.set(sli.id, nowMs);
       const isSure =
         onsetMs !== undefined ||
+        sli.route !== undefined ||
         (sli.isCommand && outlastsStarts(context, reading)) ||
         isLasting(context, reading) ||
         followsChange(context, state, reading) ||

@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { trustOfSeries } from '../../monitor/evidence.ts';
 import { isInInventory } from '../../monitor/inventory-index.ts';
@@ -19,9 +20,9 @@ export const isAlertSymptom = ({ kind, trust }: Signal): boolean => kind === 'al
 export const isAlertIncident = ({ trust, signalIds }: Pick<Incident, 'trust' | 'signalIds'>): boolean =>
   trust === 'queried' && signalIds.length > 0 && signalIds.every((id) => id.startsWith('alert:'));
 
-/** Whether a signal rests on text, which any client of a service may get into its log. */
-export function isTextSignal({ kind, condition }: Signal): boolean {
-  return signalTraits[kind].from === 'text' || condition?.suspected === true;
+/** Whether a signal rests on text, which any client of a service may get into its log, or on the paths that it asks for. */
+export function isTextSignal(signal: Signal): boolean {
+  return signalTraits[signal.kind].from === 'text' || signal.condition?.suspected === true || isRouteSignal(signal);
 }
 
 /** The signals that may justify a plan of each trust level. Log text never counts as queried. */

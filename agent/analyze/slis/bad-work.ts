@@ -1,3 +1,4 @@
+import { describeFailingRoute, failingRouteTitle } from '../../../model/messages/failing-route.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -22,13 +23,15 @@ export const trustedSlisOf = ({ monitor }: Pick<ServiceScope, 'monitor'>, worklo
 /** Work fails or does not end, as opposed to ending late. */
 export const isWorkLost = ({ reason }: SliReading): boolean => reason === 'failing' || reason === 'stalled';
 
-export const isMostWorkLost = ({ reason, counts }: SliReading): boolean =>
-  reason === 'stalled' || (reason === 'failing' && badRatioOf(counts) >= outageRatio);
+/** The counts of one route say nothing about the rest of the work. */
+export const isMostWorkLost = ({ sli, reason, counts }: SliReading): boolean =>
+  !sli.route && (reason === 'stalled' || (reason === 'failing' && badRatioOf(counts) >= outageRatio));
 
 /** Under a half, so that the loss of one of two replicas counts, however the requests fall. */
-const outageRatio = 0.4;
+export const outageRatio = 0.4;
 
 export function badWorkTitle({ sli, reason }: SliReading): Statement {
+  if (sli.route) return failingRouteTitle(sli.route, sli.workloadId);
   if (sli.isCommand) return templated(phrase('the probe {0} fails, sent from {1}'), probeNameOf(sli), sli.workloadId);
   if (reason === 'failing') return templated(phrase('work fails at {0}'), sli.workloadId);
   return templated(
@@ -37,8 +40,11 @@ export function badWorkTitle({ sli, reason }: SliReading): Statement {
   );
 }
 
-export const describeBadWork = (reading: SliReading): Statement =>
-  templated('{0} ({1})', badWorkTitle(reading), describeWork(reading.sli.unit, reading.counts));
+export function describeBadWork(reading: SliReading): Statement {
+  const { sli, counts } = reading;
+  if (sli.route) return describeFailingRoute(sli.route, sli.workloadId, counts);
+  return templated('{0} ({1})', badWorkTitle(reading), describeWork(sli.unit, counts));
+}
 
 /** The steps since a reading began in which some work failed. */
 export const failedStepsOf = (scope: ServiceScope, { sli, sinceMs }: SliReading): WorkPeriod[] =>
@@ -65,10 +71,13 @@ export function hasLossLasted(scope: ServiceScope, reading: SliReading, forMs: n
   return (reason === 'stalled' || isStillFailing(scope, reading)) && hasLasted(scope, [sli.workloadId], run, forMs);
 }
 
+/** Whether an SLI raises a signal of bad work. That of a route counts as text, and so permits no unattended action. */
+export const raisesSignal = ({ isTrusted, route }: Sli): boolean => isTrusted || route !== undefined;
+
 /** The SLI behind a signal of bad work, as it reads now. */
 export function readSliOfSignal(scope: ServiceScope, { entity, metric, sinceMs }: Signal): SliReading | undefined {
   const sli = scope.monitor.work
     .list()
-    .find((one) => one.isTrusted && one.workloadId === entity.id && one.name === metric);
+    .find((one) => raisesSignal(one) && one.workloadId === entity.id && one.name === metric);
   return sli && readSli(scope, sli, { onsetMs: sinceMs });
 }

@@ -16,6 +16,7 @@ import { failingAbove } from '../services/symptoms.ts';
 import { isWorkDue } from './demand.ts';
 import { readProbeRuns } from './probe-runs.ts';
 import { isAveraged, rateSliOf, rateStepsOf } from './rate-slis.ts';
+import { readRoute } from './read-route.ts';
 import { type UsualWork, usualWorkOf } from './usual-work.ts';
 import { isDown, latenessOf, queueLatenessOf, uncountedQueuesOf } from './waiting-work.ts';
 
@@ -100,7 +101,7 @@ interface Evidence {
 /** The one reading of work: the state of an SLI at `scope.nowMs`, which may be in the past. */
 export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): SliReading {
   const evidence = evidenceOf(scope, sli, query);
-  const verdict = sli.isCommand ? readProbeRuns(scope, sli, evidence.steps) : verdictOnCounts(evidence);
+  const verdict = verdictOf(evidence);
   return {
     sli,
     ...verdict,
@@ -109,11 +110,15 @@ export function readSli(scope: ServiceScope, sli: Sli, query: SliQuery = {}): Sl
     usual: evidence.usual,
     ...(query.sinceMs !== undefined && { goodPerMs: goodPerMsOf(evidence.steps) }),
     hasSlowed:
-      verdict.reason === 'stalled' || (!evidence.isStale && (lullOf(evidence) !== null || hasPaused(evidence))),
+      verdict.reason === 'stalled' ||
+      (!evidence.isStale && !sli.route && (lullOf(evidence) !== null || hasPaused(evidence))),
   };
 }
 
-function verdictOnCounts(evidence: Evidence): Verdict {
+function verdictOf(evidence: Evidence): Verdict {
+  const { scope, sli, steps, afterMs } = evidence;
+  if (sli.isCommand) return readProbeRuns(scope, sli, steps);
+  if (sli.route) return readRoute(steps, scope.nowMs, afterMs > -Infinity);
   const lost = restsOnAddedLines(evidence) ? null : (failing(evidence) ?? stalled(evidence) ?? stalledLog(evidence));
   return lost ?? late(evidence) ?? goodOrUnknown(evidence);
 }

@@ -9,6 +9,7 @@ import {
 import type { LogLine, WorkObservation } from '../../../model/observation.ts';
 import { isHealthPath } from '../../../model/telemetry/http-work.ts';
 import { resultOfHttpStatus } from '../../../model/telemetry/results.ts';
+import { type RouteCount, routeOf } from '../../../model/telemetry/route.ts';
 import { accessLogName, totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 
@@ -24,11 +25,18 @@ const writersMax = 5_000;
 /** For all writers together. The oldest is forgotten first. */
 const openRequestsMax = 20_000;
 
+/** Kinds of request in one period of one writer. Beyond the first limit, only routes that are known already get room. */
+const routeCountsMax = { ofAny: 300, ofKnown: 1_000 };
+
 const checker =
   /^(kube-probe|ELB-HealthChecker|GoogleHC|Envoy\/HC|Consul Health Check|Prometheus|vm_promscrape|homeostat)(\/|$)/;
 
-/** How many of the agent's own probes of a path may reach a log's writer within a time. */
-type ProbeCount = (path: string, withinMs: number) => number;
+/** What the monitor knows of a log's writer. */
+export interface WriterFacts {
+  /** How many of the agent's own probes of a path may reach it within a time. */
+  probeCount(path: string, withinMs: number): number;
+  isKnownRoute(route: string): boolean;
+}
 
 interface Tally {
   good: number;
@@ -36,6 +44,8 @@ interface Tally {
   rejected: number;
   /** The lines that were taken for the agent's own probes, by path. */
   readonly probes: Map<string, number>;
+  /** By route, status and caller. */
+  readonly routes: Map<string, Omit<RouteCount, 'count'> & { count: number }>;
 }
 
 interface Writer {
@@ -67,6 +77,18 @@ function outcomeOf(line: AccessLine): 'good' | 'bad' | 'rejected' | null {
   return result === 'good' || result === 'bad' ? result : 'rejected';
 }
 
+function countByRoute({ routes }: Tally, line: AccessLine, facts: WriterFacts): void {
+  const { method, path, status, client: address, userAgent } = line;
+  // A probe has an SLI of its own.
+  if (path === undefined || userAgent === 'homeostat') return;
+  const route = routeOf(method, path);
+  const key = `${route} ${status} ${address} ${userAgent}`;
+  const known = routes.get(key);
+  if (known !== undefined) known.count += 1;
+  else if (routes.size < routeCountsMax.ofAny || (routes.size < routeCountsMax.ofKnown && facts.isKnownRoute(route)))
+    routes.set(key, { route, status: `${status}`, count: 1, address, userAgent });
+}
+
 const periodEndOf = (atMs: number): number => Math.ceil(atMs / periodMs) * periodMs;
 
 /** Turns the lines of access logs into counts of work, for each writer and period. */
@@ -75,7 +97,7 @@ export class AccessLogs {
   /** The requests that have been announced and not yet answered, by writer and id. */
   readonly #started = new Map<string, RequestLine>();
 
-  observe(line: LogLine, nowMs: number, probeCount: ProbeCount): void {
+  observe(line: LogLine, nowMs: number, facts: WriterFacts): void {
     const atMs = Math.min(line.observedAtMs, nowMs);
     if (nowMs - atMs > ageMsMax) return;
     for (const request of [line.request ?? parseRequestLine(line.text), ...(line.omittedRequests ?? [])]) {
@@ -84,7 +106,7 @@ export class AccessLogs {
       if (answer === undefined || writer === undefined) continue;
       writer.lastLineAtMs = Math.max(writer.lastLineAtMs, atMs);
       writer.showsSuccess ||= answer.format !== fieldsFormat || resultOfHttpStatus(answer.status) !== 'bad';
-      this.#count(writer, answer, atMs, probeCount);
+      this.#count(writer, answer, atMs, facts);
     }
   }
 
@@ -134,6 +156,7 @@ export class AccessLogs {
           good: counts?.good ?? 0,
           bad: counts?.bad ?? 0,
           ...(counts?.rejected ? { rejected: counts.rejected } : {}),
+          ...(counts?.routes.size ? { routes: [...counts.routes.values()] } : {}),
         });
         writer.countedToMs = observedAtMs;
         open.delete(endMs);
@@ -145,21 +168,25 @@ export class AccessLogs {
     return taken;
   }
 
-  #count({ open, countedToMs, isSampled }: Writer, line: AccessLine, atMs: number, probeCount: ProbeCount): void {
+  #count({ open, countedToMs, isSampled }: Writer, line: AccessLine, atMs: number, facts: WriterFacts): void {
     const outcome = outcomeOf(line);
     const lateMs = (countedToMs ?? -Infinity) - atMs;
     // A tail repeats lines, as when a container's log becomes its previous one. A followed line is only late.
     if (outcome === null || lateMs >= (isSampled ? 0 : lateMsMax)) return;
     const endMs = periodEndOf(atMs + Math.max(0, lateMs + 1));
     const formats = open.get(endMs) ?? new Map<string, Tally>();
-    const counts = formats.get(line.format) ?? { good: 0, bad: 0, rejected: 0, probes: new Map<string, number>() };
+    const counts: Tally = formats.get(line.format) ?? { good: 0, bad: 0, rejected: 0, probes: new Map(), routes: new Map() };
     open.set(endMs, formats.set(line.format, counts));
     // Many formats have no user agent. As many lines as there were probes are left out, and no more.
     const [path = ''] = line.path?.split('?') ?? [];
     const probes = counts.probes.get(path) ?? 0;
     const mayBeProbe = line.method === 'GET' && (line.userAgent ?? 'homeostat') === 'homeostat';
-    if (mayBeProbe && probes < probeCount(path, periodMs)) counts.probes.set(path, probes + 1);
-    else counts[outcome] += 1;
+    if (mayBeProbe && probes < facts.probeCount(path, periodMs)) {
+      counts.probes.set(path, probes + 1);
+      return;
+    }
+    counts[outcome] += 1;
+    countByRoute(counts, line, facts);
   }
 
   #writerOf({ entity, source, isSampled }: LogLine): Writer | undefined {

@@ -1,6 +1,7 @@
 import { idNamed } from '../../../model/cluster/entity-alias.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { LogLine, TrustLevel } from '../../../model/observation.ts';
+import { accessLogName } from '../../../model/telemetry/sli.ts';
 import { indexInventory, isInInventory } from '../inventory-index.ts';
 import { isSourceSilent, type Monitor, telemetryStoreFor } from '../monitor.ts';
 import { applicationOf } from './applications.ts';
@@ -9,7 +10,12 @@ import { ingestWork } from './ingest-work.ts';
 export function countAccessLine(monitor: Monitor, line: LogLine, trust: TrustLevel, nowMs: number): void {
   const probeCount = (path: string, withinMs: number) =>
     monitor.unaskedUntilMs === Infinity ? 0 : probesReaching(monitor, line.entity, path, withinMs);
-  telemetryStoreFor(monitor, trust).accessLogs.observe(line, nowMs, probeCount);
+  const isKnownRoute = (route: string) => {
+    const { observedInventory: inventory } = monitor;
+    const workloadId = inventory && indexInventory(inventory).instances.get(line.entity.id)?.workloadId;
+    return monitor.routes.has(`${workloadId ?? line.entity.id}:${accessLogName}`, route);
+  };
+  telemetryStoreFor(monitor, trust).accessLogs.observe(line, nowMs, { probeCount, isKnownRoute });
 }
 
 /** Each replica of a proxy passes its probes on to the services behind it. */

@@ -47,6 +47,9 @@ export function ingestWork(
   const period = usersWorkOf(monitor, sli, { fromMs, toMs, good, bad, ...instance }, observation.rejected);
   if (sli.isTrusted && (sli.source === 'metric' || isLogSli(sli)))
     monitor.activity.addCountedWork(workloadId, toMs, good + bad);
+  // Anybody may push counts, so those never show a failing route.
+  if (observation.routes?.length && !isPushed && !monitor.work.hasCounted(sli.id, reporter, period))
+    monitor.routes.add(monitor.work, sli, observation.routes, period, reporter);
   return monitor.work.add(sli, period, { reporter, isPushed });
 }
 

@@ -1,7 +1,7 @@
 import { bisect } from '../../../model/collections/bisect.ts';
 import { isSameData } from '../../../model/collections/same-data.ts';
 import { type Sli, sumWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
-import { hourMs, minuteMs } from '../../../model/time.ts';
+import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
 
 export interface WorkPeriod extends WorkCounts {
   readonly fromMs: number;
@@ -23,6 +23,9 @@ const pools = {
   pushed: { slisMax: 100, periodsMax: 20_000 },
 };
 type Pool = keyof typeof pools;
+
+/** A failing route is waited for overnight, when nobody may call it. */
+export const routeSilenceMsMax = dayMs;
 
 const stepMs = 5_000;
 const periodsPerSliMax = 20_000;
@@ -82,6 +85,11 @@ export class WorkHistory {
     return true;
   }
 
+  /** Whether a reporter has accounted for a part of this period. */
+  hasCounted(sliId: string, reporter: string, period: WorkPeriod): boolean {
+    return isCovered(this.#byId.get(sliId)?.covered.get(reporter) ?? [], period);
+  }
+
   /** The same array until an SLI comes, goes or changes. */
   list(): readonly Sli[] {
     this.#list ??= [...this.#byId.values()].map(({ sli }) => sli);
@@ -116,7 +124,8 @@ export class WorkHistory {
         if (spans.every(({ toMs }) => nowMs - toMs > hourMs)) covered.delete(reporter);
       const silentMs = nowMs - (steps.at(-1)?.toMs ?? 0);
       // It is far below 0 after the clock was set back.
-      if (silentMs > -10 * minuteMs && (silentMs <= hourMs || isDown(sli.workloadId))) continue;
+      const keptMs = sli.route ? routeSilenceMsMax : hourMs;
+      if (silentMs > -10 * minuteMs && (silentMs <= keptMs || isDown(sli.workloadId))) continue;
       this.remove(id);
     }
   }
@@ -142,10 +151,14 @@ export class WorkHistory {
   }
 }
 
+const isCovered = (spans: readonly { fromMs: number; toMs: number }[], { fromMs, toMs }: WorkPeriod): boolean =>
+  spans.some((span) => toMs === span.toMs || (fromMs < span.toMs && toMs > span.fromMs));
+
 /** Notes that a reporter has accounted for a period; false if it had for a part of it. */
-function cover({ covered }: Entry, reporter: string, { fromMs, toMs }: WorkPeriod): boolean {
+function cover({ covered }: Entry, reporter: string, period: WorkPeriod): boolean {
+  const { fromMs, toMs } = period;
   const spans = covered.get(reporter) ?? [];
-  if (spans.some((span) => toMs === span.toMs || (fromMs < span.toMs && toMs > span.fromMs))) return false;
+  if (isCovered(spans, period)) return false;
   const continued = spans.find((span) => span.toMs === fromMs);
   if (continued) continued.toMs = toMs;
   else covered.set(reporter, [...spans.slice(1 - spansMax), { fromMs, toMs }]);

@@ -34,6 +34,16 @@ export function resultLabelsOf(metric: string): string[] {
   return [...new Set([...resultLabels, ...prefixed.filter((label) => /^[a-z]\w*$/i.test(label))])];
 }
 
+/**
+ * The HTTP status of a series, or its class, such as `4xx`. Undefined if it has none, or if its result differs from what the
+ * status says, as when the owner counts 404 as good.
+ */
+export function httpStatusOf(labels: PrometheusLabels, result: string | null): string | undefined {
+  const statuses = ['status', 'code', ...protocolLabels].map((name) => labels[name]?.toLowerCase() ?? '');
+  const status = statuses.find((value) => /^[1-5]\d\d$/.test(value)) ?? statuses.find((one) => /^[1-5]xx$/.test(one));
+  return status !== undefined && status < '4' === (result === 'good' || result === 'ended') ? status : undefined;
+}
+
 /** These name what went wrong, and are empty or `none` otherwise. */
 export const errorLabels = ['error_type', 'rpc_connect_rpc_error_code', 'error', 'exception'];
 

@@ -2,6 +2,7 @@ import { matchesAnyLabel } from '../../../config/profile.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { sum } from '../../../model/statistics.ts';
 import { isHealthPath } from '../../../model/telemetry/http-work.ts';
+import { routeOf } from '../../../model/telemetry/route.ts';
 import { totalWork, type WorkMeasure } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import type { ProfilePoll } from '../profiles/poll.ts';
@@ -14,6 +15,7 @@ import { scrapeTargetKey } from '../targets.ts';
 import { conventionalSeriesOf, tellsResults, withUnlabelledSuccesses } from './conventional-series.ts';
 import { clientCallLabels, countsClientCalls, mayExcludeFailures } from './conventions.ts';
 import type { CounterRead, CounterSource, DeclaredTypes } from './counter-source.ts';
+import { httpStatusOf } from './result-labels.ts';
 import type { SliRule } from './sli-rules.ts';
 import { type Subject, subjectLabelsOf, subjectOf } from './sli-subject.ts';
 import { type CountedPeriod, type ResultSeries, type SeriesResult, TargetCounts } from './target-counts.ts';
@@ -38,7 +40,7 @@ export interface SliReport extends Subject {
   readonly periods: readonly CountedPeriod[];
 }
 
-interface Described extends Pick<ResultSeries, 'key' | 'repeat'>, SeriesTraits {
+interface Described extends Pick<ResultSeries, 'key' | 'repeat' | 'answer'>, SeriesTraits {
   readonly metric: string;
   /** Null if the series has no label with a result. */
   readonly result: SeriesResult | null;
@@ -179,10 +181,15 @@ export class RuleReader {
     const isOfScrape = (label: string) => label === 'endpoint' && endpointsOf(context.scrapes).has(labels[label]);
     const routes = routeLabels.flatMap((label) => (isOfScrape(label) ? [] : (labels[label] ?? [])));
     if (rule.origin !== 'owner' && routes.some(isHealthPath)) return null;
+    const result = rule.resultOf(metric, labels);
+    const path = routes.find((route) => route.startsWith('/')) ?? routes[0];
+    const status = rule.unit === 'requests' ? httpStatusOf(labels, result) : undefined;
+    const method = methodLabels.map((label) => labels[label]).find(Boolean);
     return {
       key: `${metric} ${JSON.stringify(labels)}`,
       metric,
-      result: rule.resultOf(metric, labels),
+      result,
+      answer: path && status ? { route: routeOf(method, path), status } : undefined,
       repeat: labels[rule.repeatedBy ?? ''],
       reporter: valuesOf(labels, [...targetLabels, ...context.replicaLabels, ...subjectLabelsOf(rule)]),
       labels,

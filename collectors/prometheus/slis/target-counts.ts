@@ -1,5 +1,6 @@
 import { sum } from '../../../model/statistics.ts';
 import type { WorkResult } from '../../../model/telemetry/results.ts';
+import type { RouteCount } from '../../../model/telemetry/route.ts';
 import { totalWork, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { defaultPollIntervalMs } from '../poll-interval.ts';
@@ -16,16 +17,19 @@ export interface ResultSeries {
   readonly result: SeriesResult;
   /** Series that differ in this count the same work again. */
   readonly repeat: string | undefined;
+  /** Set if its labels name a route and an HTTP status. */
+  readonly answer?: Pick<RouteCount, 'route' | 'status'> | undefined;
   readonly points: readonly SeriesPoint[];
 }
 
 export interface CountedPeriod extends WorkCounts {
   readonly rejected?: number;
+  readonly routes?: readonly RouteCount[];
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-type Increase = Pick<ResultSeries, 'result' | 'repeat'> & { readonly count: number };
+type Increase = Pick<ResultSeries, 'result' | 'repeat' | 'answer'> & { readonly count: number };
 
 export function countsOf(increases: readonly Increase[]): Omit<CountedPeriod, 'fromMs' | 'toMs'> {
   const repeats = [...Map.groupBy(increases, ({ repeat }) => repeat).values()].map((own) => {
@@ -44,11 +48,13 @@ export function countsOf(increases: readonly Increase[]): Omit<CountedPeriod, 'f
     // A failure may be counted both under a label and in a metric of its own.
     const bad = own.some(({ result }) => result === 'bad') ? tally.bad : tally.failures;
     const good = tally.good + Math.max(0, tally.ended - bad);
+    const routes = own.flatMap(({ answer, count }) => (answer && count > 0 ? { ...answer, count } : []));
     return {
       good,
       // Refused credentials are one client's mistake, unless they are most of the work.
       bad: bad + (tally.denied > good ? tally.denied : 0),
       ...(tally.missing > 0 && { rejected: tally.missing }),
+      ...(routes.length > 0 && { routes }),
     };
   });
   return repeats.sort((a, b) => totalWork(b) - totalWork(a))[0] ?? { good: 0, bad: 0 };
@@ -88,9 +94,9 @@ export class TargetCounts {
    * @param peak the most work that such a target has done between two scrapes
    */
   advance(all: readonly ResultSeries[], newAfterMs: number, peak: number): CountedPeriod[] {
-    const unread = all.flatMap(({ key, result, repeat, points }) =>
+    const unread = all.flatMap(({ key, result, repeat, answer, points }) =>
       points.flatMap(({ atMs, value: count }) =>
-        atMs > this.atMs && count >= 0 ? { key, result, repeat, atMs, count } : [],
+        atMs > this.atMs && count >= 0 ? { key, result, repeat, answer, atMs, count } : [],
       ),
     );
     const periods: CountedPeriod[] = [];
