@@ -39,8 +39,14 @@ const istioEnd = String.raw`(?: "[^"]*" "[^"]*" "[^"]*" (?<cluster>\S+) \S+ \S+ 
 /** Each is anchored, so that it takes the status from its place, and never from a text that a client sent. */
 const textFormats = (
   [
-    ['gin', String.raw`^\[GIN\] [^|]*\| *${status} *\|[^|]*\| *(?<client>[^|\s]*)[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`],
-    ['haproxy', String.raw`^(?:(?<client>[\d.]+:\d+) )?[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`],
+    [
+      'gin',
+      String.raw`^\[GIN\] [^|]*\| *${status} *\|[^|]*\| *(?<client>[^|\s]*)[^|]*\| *${verb} +"?(?<path>/[^"\s]*)`,
+    ],
+    [
+      'haproxy',
+      String.raw`^(?:(?<client>[\d.]+:\d+) )?[^"{]*?\] \S+ \S+/\S+ (?:-?\d+/){4}\+?\d+ (?<status>\d{3}|-1) [^"]*${request}`,
+    ],
     [
       'envoy',
       String.raw`^\[\d{4}-[\d-]+T[^\]]*\] ${request} (?<status>\d{3}|0) [A-Z,-]+ (?:\S+ \S+ "[^"]*" )?[\d -]+"(?<forwardedFor>[^"]*)" "(?<userAgent>[^"]*)"${istioEnd}`,

@@ -51,3 +51,12 @@ it('knows a health endpoint by its whole path', () => {
   const work = ['/', '/orders?next=/health', '/orders/7/status', '/health-plans', '/upload', '/videos/live'];
   expect([...checks, ...work].filter(isHealthPath)).toEqual(checks);
 });
+
+it.each([
+  '2026/01/07 12:00:00 ...eb/routing/logger.go:102:func1() [I] router: completed GET /a for 10.0.0.9:0, 200 OK in 6.0ms @ repo/githttp.go:503(repo.GetInfoRefs)',
+  'INFO:     10.0.0.9:51234 - "GET /a HTTP/1.1" 200 OK',
+  '[GIN] 2026/01/07 - 12:00:00 | 200 |   1.2ms |   10.0.0.9 | GET      "/a"',
+  '{"request":{"remote_ip":"10.0.0.9","method":"GET","uri":"/a"},"status":200}',
+])('the caller is read without its port from %s', (text) => {
+  expect(parseAccessLine(text)).toMatchObject({ path: '/a', status: 200, client: '10.0.0.9' });
+});

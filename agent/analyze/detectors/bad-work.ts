@@ -79,24 +79,22 @@ export function findBadWork(context: AnalysisContext, state: BadWorkState): Find
   ]);
   state.stalledAtMs = new Map(state.stalledAtMs.entries().filter(([, atMs]) => nowMs - atMs < changeShowsWithinMs));
   const usuals = new Map<string, UsualWork>();
-  const found = slis
-    .filter(raisesSignal)
-    .flatMap((sli) => {
-      const onsetMs = state.findings.get(sli.id)?.sinceMs ?? undefined;
-      const usual = state.usuals.get(sli.id);
-      const reading = readSli(context, sli, onsetMs === undefined ? {} : { onsetMs, ...(usual && { usual }) });
-      if (!isWorkLost(reading)) return [];
-      if (reading.reason === 'stalled') state.stalledAtMs.set(sli.id, nowMs);
-      const isSure =
-        onsetMs !== undefined ||
-        sli.route !== undefined ||
-        (sli.isCommand && outlastsStarts(context, reading)) ||
-        isLasting(context, reading) ||
-        followsChange(context, state, reading) ||
-        followsStall(context, state, reading);
-      if (onsetMs !== undefined) usuals.set(sli.id, reading.usual);
-      return isSure ? [[sli.id, findingOf(context, reading, onsetMs ?? reading.sinceMs)] as const] : [];
-    });
+  const found = slis.filter(raisesSignal).flatMap((sli) => {
+    const onsetMs = state.findings.get(sli.id)?.sinceMs ?? undefined;
+    const usual = state.usuals.get(sli.id);
+    const reading = readSli(context, sli, onsetMs === undefined ? {} : { onsetMs, ...(usual && { usual }) });
+    if (!isWorkLost(reading)) return [];
+    if (reading.reason === 'stalled') state.stalledAtMs.set(sli.id, nowMs);
+    const isSure =
+      onsetMs !== undefined ||
+      sli.route !== undefined ||
+      (sli.isCommand && outlastsStarts(context, reading)) ||
+      isLasting(context, reading) ||
+      followsChange(context, state, reading) ||
+      followsStall(context, state, reading);
+    if (onsetMs !== undefined) usuals.set(sli.id, reading.usual);
+    return isSure ? [[sli.id, findingOf(context, reading, onsetMs ?? reading.sinceMs)] as const] : [];
+  });
   state.findings = new Map(found);
   state.usuals = usuals;
   state.failingLogs = findFailingLogs(context, state);

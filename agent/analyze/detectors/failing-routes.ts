@@ -47,7 +47,12 @@ export function watchFailingRoutes(context: AnalysisContext, inIncidents: Set<st
 const sliIdOf = (workloadId: string, route: string): string => `${workloadId}:${routeSliPrefix}${route}`;
 
 /** Whoever can send requests has a say in the counts of a route, so they are never trusted. */
-const sliOf = (monitor: Monitor, workloadId: string, source: Sli['source'], route: FailingRoute): WatchedRoute['sli'] => ({
+const sliOf = (
+  monitor: Monitor,
+  workloadId: string,
+  source: Sli['source'],
+  route: FailingRoute,
+): WatchedRoute['sli'] => ({
   id: sliIdOf(workloadId, route.name),
   name: routeSliPrefix + route.name,
   source,
@@ -58,7 +63,13 @@ const sliOf = (monitor: Monitor, workloadId: string, source: Sli['source'], rout
   route,
 });
 
-function watch(monitor: Monitor, total: Sli, name: string, { usual }: RouteRecord, found: RouteFailureRun): WatchedRoute {
+function watch(
+  monitor: Monitor,
+  total: Sli,
+  name: string,
+  { usual }: RouteRecord,
+  found: RouteFailureRun,
+): WatchedRoute {
   const { steps, status, countsOnlyUsual } = found;
   const sli = sliOf(monitor, total.workloadId, total.source, { name, status });
   const watched = { sli, totalId: total.id, countsOnlyUsual };

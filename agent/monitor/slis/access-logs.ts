@@ -175,7 +175,13 @@ export class AccessLogs {
     if (outcome === null || lateMs >= (isSampled ? 0 : lateMsMax)) return;
     const endMs = periodEndOf(atMs + Math.max(0, lateMs + 1));
     const formats = open.get(endMs) ?? new Map<string, Tally>();
-    const counts: Tally = formats.get(line.format) ?? { good: 0, bad: 0, rejected: 0, probes: new Map(), routes: new Map() };
+    const counts: Tally = formats.get(line.format) ?? {
+      good: 0,
+      bad: 0,
+      rejected: 0,
+      probes: new Map(),
+      routes: new Map(),
+    };
     open.set(endMs, formats.set(line.format, counts));
     // Many formats have no user agent. As many lines as there were probes are left out, and no more.
     const [path = ''] = line.path?.split('?') ?? [];

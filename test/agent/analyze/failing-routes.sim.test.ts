@@ -43,6 +43,15 @@ test('a failing route pages, and its incident outlasts a pause and a restart of 
   expect([watched.run(200).state(), watched.summary().incidents]).toEqual(['good', ['recovered']]);
 });
 
+test('a route whose incident an operator has accepted is forgotten', () => {
+  const watched = watch();
+  watched.uploads.status = () => 410;
+  watched.run(120);
+  const command = { type: 'accept', incidentId: 'INC-0001', why: 'the route is retired' } as const;
+  watched.shell.submit({ idempotencyKey: 'a', person: { id: 'token:local', via: 'cli' }, command }, () => {});
+  expect([watched.run(200).state(), watched.summary().incidents]).toEqual(['good', ['accepted']]);
+});
+
 test('a pause of one route opens nothing', () => {
   const watched = watch();
   watched.uploads.status = () => null;
@@ -57,8 +66,10 @@ test.each([
   const watched = watch({ policy: presetPolicy('ask@2'), approvesAfterMs: 20_000 });
   watched.stack.deploy('api', 'v2');
   watched.uploads.status = () => (versionOf(watched) === 'v2' ? 413 : watched.actions.length > 0 ? after : 201);
-  expect(watched.run(500).summary().outcomes.slice(0, 1)).toEqual(outcomes);
-  if (after === 201) expect(watched.records.find(({ type }) => type === 'outcome')).toMatchObject({ verifiedBy: 'work' });
+  for (let waitedS = 0; waitedS < 1_200 && watched.summary().outcomes.length === 0; waitedS += 30) watched.run(30);
+  expect(watched.summary().outcomes).toEqual(outcomes);
+  if (after === 201)
+    expect(watched.records.find(({ type }) => type === 'outcome')).toMatchObject({ verifiedBy: 'work' });
 });
 
 test('a failing route permits no unattended action, even in a trusted log', () => {

@@ -32,7 +32,12 @@ const formats = {
 };
 
 const every =
-  (seconds: number, request: string | ((second: number) => string), status = 200, caller: Partial<Request> = {}): Traffic =>
+  (
+    seconds: number,
+    request: string | ((second: number) => string),
+    status = 200,
+    caller: Partial<Request> = {},
+  ): Traffic =>
   (second) => {
     const text = typeof request === 'string' ? request : request(second);
     return second % seconds === 0 ? [{ request: text, status, address: '10.0.0.9', agent: 'app/1', ...caller }] : [];
@@ -48,7 +53,11 @@ const uploads = (status: number, caller: Partial<Request> = {}, seconds = 7) =>
 const stranger = { address: '203.0.113.7', agent: 'zgrab' };
 const word = (n: number) => n.toString(26).replace(/\d/g, (digit) => 'qrstuvwxyz'[Number(digit)] ?? '');
 
-function watch(format: keyof typeof formats = 'combined', options: Partial<MonitorOptions> = {}, trust: TrustLevel = 'engine') {
+function watch(
+  format: keyof typeof formats = 'combined',
+  options: Partial<MonitorOptions> = {},
+  trust: TrustLevel = 'engine',
+) {
   const monitor = createMonitor({ clusterId: 'shop', ...options });
   const state = createBadWorkState();
   let second = 0;
@@ -61,10 +70,21 @@ function watch(format: keyof typeof formats = 'combined', options: Partial<Monit
       for (const end = second + seconds; second < end; second++) {
         const nowMs = 1_000 * second + 1;
         const base = { source: 'docker', observedAtMs: nowMs };
-        if (second % 10 === 0) ingestObservations(monitor, nowMs, [{ ...base, kind: 'inventory', part: testCluster() }]);
-        const line = { ...base, kind: 'log', entity: { kind: 'instance', id: 'worker-1' }, severity: 'unknown' } as const;
+        if (second % 10 === 0)
+          ingestObservations(monitor, nowMs, [{ ...base, kind: 'inventory', part: testCluster() }]);
+        const line = {
+          ...base,
+          kind: 'log',
+          entity: { kind: 'instance', id: 'worker-1' },
+          severity: 'unknown',
+        } as const;
         const requests = traffic.flatMap((one) => one(second));
-        ingestObservations(monitor, nowMs, requests.map((one): Observation => ({ ...line, text: formats[format](one) })), trust);
+        ingestObservations(
+          monitor,
+          nowMs,
+          requests.map((one): Observation => ({ ...line, text: formats[format](one) })),
+          trust,
+        );
         ingestAccessLogs(monitor, nowMs);
         const inventory = monitor.inventory!;
         const findings = findBadWork({ monitor, inventory, topology: topologyOf(inventory), slos: [], nowMs }, state);
@@ -94,7 +114,11 @@ describe('a route that used to succeed', () => {
     const mixed = (oneIn: number) =>
       watch()
         .run(60, pages, times(5, uploads(201, {}, 1)))
-        .run(60, pages, times(5, (n) => uploads(n % oneIn === 0 ? 201 : 403, {}, 1)(n)));
+        .run(
+          60,
+          pages,
+          times(5, (n) => uploads(n % oneIn === 0 ? 201 : 403, {}, 1)(n)),
+        );
     expect([mixed(30).failing.length, mixed(3).ever.size]).toEqual([1, 0]);
   });
 
@@ -112,7 +136,12 @@ describe('a route that used to succeed', () => {
     const watched = usual().run(50, pages, uploads(413));
     expect(watched.run(600, pages).run(7, pages, uploads(201)).run(70, pages, uploads(413)).failing).toHaveLength(1);
     expect(watched.run(35, pages, uploads(201)).failing).toEqual([]);
-    expect(watched.run(620, pages, uploads(201)).monitor.work.list().map(({ name }) => name)).toEqual(['access-log']);
+    expect(
+      watched
+        .run(620, pages, uploads(201))
+        .monitor.work.list()
+        .map(({ name }) => name),
+    ).toEqual(['access-log']);
     expect(watched.run(50, pages, uploads(404)).failing).toEqual(['POST /issues/:id/assets 404']);
   });
 
@@ -129,11 +158,16 @@ describe('a route that used to succeed', () => {
 
   test('is found when its name has a slug that is never the same', () => {
     const posts = (status: number) => every(2, (second) => `GET /blog/${word(second + 1_000)}/comments`, status);
-    expect(watch().run(180, pages, posts(200)).run(50, pages, posts(404)).failing).toEqual(['GET /blog/:id/comments 404']);
+    expect(watch().run(180, pages, posts(200)).run(50, pages, posts(404)).failing).toEqual([
+      'GET /blog/:id/comments 404',
+    ]);
   });
 
   test('of a public site is found when many newcomers fail, and not when one does', () => {
-    const visitors = (status: number): Traffic => (n) => uploads(status, { address: `10.1.${n >> 8}.${n & 255}` }, 3)(n);
+    const visitors =
+      (status: number): Traffic =>
+      (n) =>
+        uploads(status, { address: `10.1.${n >> 8}.${n & 255}` }, 3)(n);
     const open = () => watch().run(180, pages, visitors(201));
     expect(open().run(50, pages, visitors(403)).failing).toHaveLength(1);
     expect(open().run(200, pages, uploads(403, stranger, 1)).ever.size).toBe(0);
@@ -149,9 +183,12 @@ describe('no route fails', () => {
     expect(usual().run(200, pages, uploads(201), every(1, 'GET /wp-login.php', 404)).ever.size).toBe(0);
   });
 
-  test.each([[stranger], [{ agent: 'curl/8' }], [{ address: '10.0.0.77' }]])('when %j fails while its callers pause', (caller) => {
-    expect(usual().run(300, pages, uploads(401, caller, 1)).ever.size).toBe(0);
-  });
+  test.each([[stranger], [{ agent: 'curl/8' }], [{ address: '10.0.0.77' }]])(
+    'when %j fails while its callers pause',
+    (caller) => {
+      expect(usual().run(300, pages, uploads(401, caller, 1)).ever.size).toBe(0);
+    },
+  );
 
   test.each(allFormats)('under a flood of failures beside its usual successes, in the format %s', (format) => {
     expect(usual(format).run(150, pages, uploads(201), times(8, uploads(403, {}, 1))).ever.size).toBe(0);
@@ -176,13 +213,47 @@ describe('no route fails', () => {
 
   test('if its lines are pushed, or if the owner has switched it off', () => {
     const disabled = [{ workload: 'worker', name: 'route: POST /issues/:id/assets' }];
-    for (const watched of [watch('combined', {}, 'pushed'), watch('combined', { sliSettings: { disabled, probed: [] } })])
+    for (const watched of [
+      watch('combined', {}, 'pushed'),
+      watch('combined', { sliSettings: { disabled, probed: [] } }),
+    ])
       expect(watched.run(180, pages, uploads(201)).run(90, pages, uploads(413)).ever.size).toBe(0);
   });
 });
 
+test.each([
+  [0, ['POST /files 403']],
+  [9, []],
+])('in the metrics of two replicas, of which the other has %i successes, these routes fail: %j', (good, routes) => {
+  const watched = watch();
+  const measure = { name: 'http_requests_total', source: 'metric', unit: 'requests' } as const;
+  for (let scrape = 1; scrape <= 14; scrape++) {
+    const observedAtMs = 15_000 * scrape;
+    const periodOf = (id: string, good: number): Observation => {
+      const upload = { route: 'POST /files', status: good > 0 ? '200' : '403', count: 9 };
+      const counts = { good: 30 + good, bad: 0, routes: [upload, { route: 'GET /', status: '200', count: 30 }] };
+      const entity = { kind: 'instance', id } as const;
+      return {
+        kind: 'work',
+        source: 'docker',
+        entity,
+        measure,
+        fromMs: observedAtMs - 15_000,
+        observedAtMs,
+        ...counts,
+      };
+    };
+    const periods = [periodOf('worker-1', scrape > 8 ? 0 : 9), periodOf('worker-2', scrape > 8 ? good : 9)];
+    ingestObservations(watched.run(15).monitor, observedAtMs, periods);
+  }
+  expect([...watched.ever]).toEqual(routes);
+});
+
 test.each([200, 404])('a scanner whose invented paths get %i neither fills the table nor hides a route', (status) => {
-  const scanner = times(70, every(1, (n) => `GET /${word(n)}/${word(7 * n + 3)}`, status, stranger));
+  const scanner = times(
+    70,
+    every(1, (n) => `GET /${word(n)}/${word(7 * n + 3)}`, status, stranger),
+  );
   const watched = usual().run(50, scanner, pages, uploads(413));
   expect([...watched.ever]).toEqual(['POST /issues/:id/assets 413']);
   const { table } = watched.monitor.routes.counted.get('worker:access-log')!;
@@ -190,7 +261,10 @@ test.each([200, 404])('a scanner whose invented paths get %i neither fills the t
 });
 
 test('the routes with a past are bounded, and keep their place', () => {
-  const crawler = times(16, every(1, (n) => `GET /${word((n % 80) + 80 * Math.floor(n / 480))}`, 200, stranger));
+  const crawler = times(
+    16,
+    every(1, (n) => `GET /${word((n % 80) + 80 * Math.floor(n / 480))}`, 200, stranger),
+  );
   const watched = usual().run(120, pages, uploads(201), crawler);
   expect(watched.monitor.routes.counted.get('worker:access-log')?.table.known.size).toBe(routesMax.known);
   expect(watched.run(50, pages, uploads(413)).failing).toHaveLength(1);

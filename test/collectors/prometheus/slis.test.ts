@@ -4,13 +4,14 @@ import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { createDirectScrapeReader } from '../../../collectors/prometheus/scrape-reader.ts';
 import { workObservationsOf } from '../../../collectors/prometheus/slis/metric-slis.ts';
+import type { WorkObservation } from '../../../model/observation.ts';
 import type { MetricSli } from '../../../model/telemetry/metric-sli.ts';
 
 const access = { headers: {}, user: null, passwordFile: null, tokenFile: null, caFile: null };
 const { signal } = new AbortController();
 
-/** Scrapes one page after the other, and returns each period as `WORKLOAD GOOD/BAD`. */
-async function counted(pages: readonly string[], metricSlis: MetricSli[] = []): Promise<string[]> {
+/** Scrapes one page after the other. */
+async function observed(pages: readonly string[], metricSlis: MetricSli[] = []): Promise<WorkObservation[]> {
   let round = 0;
   await using server = createServer((_, response) => response.end(pages[round]?.replaceAll('; ', '\n')));
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -21,15 +22,18 @@ async function counted(pages: readonly string[], metricSlis: MetricSli[] = []): 
     metricSlis,
     clock: { nowMs: () => 1e12 + 15_000 * round },
   });
-  const periods: string[] = [];
+  const periods: WorkObservation[] = [];
   for (; round < pages.length; round++) {
     const inventory = await reader.readInventory(signal);
     if (!inventory.ok || inventory.found === null) throw new Error('no inventory');
-    const work = workObservationsOf(await reader.services.work(inventory.found, signal, []));
-    periods.push(...work.map(({ workloadId, good, bad }) => `${workloadId} ${good}/${bad}`));
+    periods.push(...workObservationsOf(await reader.services.work(inventory.found, signal, [])));
   }
   return periods;
 }
+
+/** Each period as `WORKLOAD GOOD/BAD`. */
+const counted = async (...given: Parameters<typeof observed>): Promise<string[]> =>
+  (await observed(...given)).map(({ workloadId, good, bad }) => `${workloadId} ${good}/${bad}`);
 
 const growing = (page: string) => [page, page.replace(/ (\d+)/g, (_, value) => ` ${2 * value}`)];
 const jobs = (good: number) => `jobs_total{status="success"} ${good}`;
@@ -121,4 +125,29 @@ test('a workload gets six SLIs, and those that its owner lists come first', asyn
   const pages = growing(Array.from({ length: 9 }, (_, n) => `step${n}_total{result="ok"} ${n + 1}`).join('; '));
   expect(await counted(pages)).toHaveLength(6);
   expect(await counted(pages, [{ workload: 'api', metric: 'step8_total' }])).toContain('api 9/0');
+});
+
+test.each(['route', 'path', 'handler', 'uri'])('requests are also counted by the label %s', async (label) => {
+  const series = (path: string, code: number, count: number) =>
+    `http_requests_total{${label}="${path}",method="post",code="${code}"} ${count}`;
+  const page = [
+    series('/cart', 200, 7),
+    series('/files/17', 413, 2),
+    series('/healthz', 200, 9),
+    series('/old', 404, 0),
+  ];
+  expect((await observed(growing(page.join('; ')))).map(({ routes }) => routes)).toEqual([
+    [
+      { route: 'POST /cart', status: '200', count: 7 },
+      { route: 'POST /files/:id', status: '413', count: 2 },
+    ],
+  ]);
+});
+
+test('a status that the owner counts as good is no failure of its route', async () => {
+  const page = 'http_requests_total{route="/a",code="200"} 7; http_requests_total{route="/a",code="404"} 2';
+  const [period] = await observed(growing(page), [
+    { workload: 'api', metric: 'http_requests_total', label: 'code', bad: '5xx' },
+  ]);
+  expect(period?.routes).toEqual([{ route: '/a', status: '200', count: 7 }]);
 });
