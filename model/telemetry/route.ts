@@ -1,5 +1,3 @@
-import type { Signal } from '../signal.ts';
-
 /** Alike requests to one route in one period. */
 export interface RouteCount {
   /** As `routeOf` gives it. */
@@ -47,5 +45,5 @@ export function routeOf(method: string | undefined, path: string): string {
 /** The name of a route's SLI begins with this. */
 export const routeSliPrefix = 'route: ';
 
-export const isRouteSignal = ({ kind, metric }: Pick<Signal, 'kind' | 'metric'>): boolean =>
+export const isRouteSignal = ({ kind, metric }: { readonly kind: string; readonly metric: string | null }): boolean =>
   kind === 'bad-work' && metric !== null && metric.startsWith(routeSliPrefix);
