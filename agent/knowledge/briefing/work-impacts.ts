@@ -3,6 +3,7 @@ import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { inOwnNames } from '../../../model/incidents/own-names.ts';
 import type { Inventory } from '../../../model/inventory.ts';
+import { describeFailingRoute, failingRouteTitle } from '../../../model/messages/failing-route.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -75,7 +76,11 @@ function describeCounts({ unit, counts, reason }: SliStatus): Statement {
 
 /** The counts, and where they come from if anybody may have written them. */
 export function describeSli(sli: SliStatus): Statement {
-  const { source, isTrusted, reason } = sli;
+  const { source, isTrusted, reason, route } = sli;
+  if (route) {
+    const name = sli.state === 'bad' ? `${route.name}: ${route.status}` : route.name;
+    return templated('{0} ({1})', describeWork(sli.unit, sli.counts), name);
+  }
   if (reason === 'unmeasured')
     return templated(
       source === 'metric'
@@ -108,10 +113,12 @@ const titles: Readonly<Record<'requests' | 'jobs', Record<Harm, string>>> = {
 const harmOf = ({ reason }: SliStatus): Harm =>
   reason === 'stalled' || reason === 'late' || reason === 'catching-up' ? reason : 'failing';
 
-const titleOf = (sli: SliStatus): Statement =>
-  sli.isCommand
+function titleOf(sli: SliStatus): Statement {
+  if (sli.route) return failingRouteTitle(sli.route, sli.workloadId);
+  return sli.isCommand
     ? templated(phrase('The probe {0} fails'), probeNameOf(sli))
     : templated(titles[sli.unit === 'jobs' ? 'jobs' : 'requests'][harmOf(sli)], sli.workloadId);
+}
 
 /** @param titled the impact in this incident's title comes first, so that pages and screens begin as the title does */
 export function workImpacts(applications: readonly ApplicationWork[], titled?: Incident) {
@@ -132,6 +139,7 @@ const failedOfAll = {
 /** A bad SLI in one sentence, such as `21 of 42 requests to web fail`. */
 export function describeBadWork(sli: SliStatus): Statement {
   const { unit, counts, workloadId, isTrusted, source } = sli;
+  if (sli.route) return describeFailingRoute(sli.route, workloadId, counts);
   const [bad, total] = [Math.round(counts.bad), Math.round(totalWork(counts))];
   if (sli.isCommand) return templated(phrase('the probe {0} has failed {1} times in a row'), probeNameOf(sli), bad);
   if (harmOf(sli) === 'stalled' && total === 0)
