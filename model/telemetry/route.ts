@@ -42,6 +42,10 @@ export function routeOf(method: string | undefined, path: string): string {
   return `${knownMethod.test(verb) ? `${verb} ` : ''}${route || '/'}`;
 }
 
+/** Whether a count has the form that `routeOf` and the built-in collectors give it. A custom collector may send anything. */
+export const isWellFormed = ({ route, status, count }: RouteCount): boolean =>
+  count > 0 && count < Infinity && /^[1-5](\d\d|xx)$/.test(status) && /^([A-Z]+ )?[\w:./#-]{1,110}$/.test(route);
+
 /** The name of a route's SLI begins with this. */
 export const routeSliPrefix = 'route: ';
 

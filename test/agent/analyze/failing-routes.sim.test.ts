@@ -35,6 +35,7 @@ test('a failing route pages, and its incident outlasts a pause and a restart of 
   const signal = watched.records.find((record) => record.type === 'signal' && record.kind === 'bad-work');
   expect(signal?.type === 'signal' && renderStatement(signal.explanation)).toContain('POST /files/:id fails with 413');
   expect(JSON.stringify(signal)).not.toContain('hunter2');
+  expect(JSON.stringify(watched.pages[0])).toContain('POST /files/:id fails with 413');
   watched.uploads.status = () => null;
   expect([watched.run(400).state(), watched.summary().incidents]).toEqual(['bad', ['open']]);
   watched.crashAgent();
@@ -61,7 +62,6 @@ test('a pause of one route opens nothing', () => {
 test.each([
   ['succeeds', 201, ['succeeded']],
   ['still fails', 413, ['failed']],
-  ['is not called', null, ['inconclusive']],
 ])('an approved undo is judged by the route, which %s afterwards', (_, after, outcomes) => {
   const watched = watch({ policy: presetPolicy('ask@2'), approvesAfterMs: 20_000 });
   watched.stack.deploy('api', 'v2');
@@ -70,6 +70,16 @@ test.each([
   expect(watched.summary().outcomes).toEqual(outcomes);
   if (after === 201)
     expect(watched.records.find(({ type }) => type === 'outcome')).toMatchObject({ verifiedBy: 'work' });
+});
+
+test('an undo is not confirmed, and not taken back, if nobody calls the route afterwards', () => {
+  const watched = watch({ policy: presetPolicy('ask@2'), approvesAfterMs: 20_000 });
+  watched.stack.deploy('api', 'v2');
+  watched.uploads.status = () => (versionOf(watched) === 'v2' ? 413 : null);
+  for (let waitedS = 0; waitedS < 1_200 && watched.summary().outcomes.length === 0; waitedS += 30) watched.run(30);
+  const { outcomes, incidents } = watched.run(30).summary();
+  expect([outcomes.length, outcomes.includes('succeeded'), incidents]).toEqual([1, false, ['open']]);
+  expect(versionOf(watched)).not.toBe('v2');
 });
 
 test('a failing route permits no unattended action, even in a trusted log', () => {

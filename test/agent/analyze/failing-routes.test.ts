@@ -249,6 +249,16 @@ test.each([
   expect([...watched.ever]).toEqual(routes);
 });
 
+test('a collector cannot add a route or a status that is not well formed', () => {
+  const { monitor } = watch().run(1);
+  const good = { route: 'GET /a', status: '200', count: 1 };
+  const routes = [good, { ...good, route: 'GET /b?key=<x>' }, { ...good, route: 'GET /c', status: '1 ok' }];
+  const measure = { name: 'calls', source: 'metric', unit: 'requests' } as const;
+  const period = { entity: { kind: 'workload', id: 'worker' }, fromMs: 0, observedAtMs: 1, good: 3, bad: 0 } as const;
+  ingestObservations(monitor, 1, [{ kind: 'work', source: 'docker', measure, routes, ...period }]);
+  expect(monitor.routes.counted.get('worker:calls')?.table.size).toBe(1);
+});
+
 test.each([200, 404])('a scanner whose invented paths get %i neither fills the table nor hides a route', (status) => {
   const scanner = times(
     70,

@@ -1,4 +1,4 @@
-import type { FailingRoute, RouteCount } from '../../../../model/telemetry/route.ts';
+import { type FailingRoute, isWellFormed, type RouteCount } from '../../../../model/telemetry/route.ts';
 import type { Sli } from '../../../../model/telemetry/sli.ts';
 import { routeSilenceMsMax, type WorkHistory, type WorkPeriod } from '../work-history.ts';
 import type { RouteFailure, RouteStep } from './route-record.ts';
@@ -47,7 +47,7 @@ export class Routes {
       ({ sli, totalId }) => sli.workloadId === total.workloadId && (totalId ?? total.id) === total.id,
     );
     for (const { sli } of own) counted.table.keep(sli.route.name);
-    const steps = counted.table.add(counts, period.fromMs, period.toMs);
+    const steps = counted.table.add(counts.filter(isWellFormed), period.fromMs, period.toMs);
     for (const watched of own) {
       const step = steps.get(watched.sli.route.name);
       if (step === undefined) continue;
