@@ -71,7 +71,7 @@ export function hasLossLasted(scope: ServiceScope, reading: SliReading, forMs: n
   return (reason === 'stalled' || isStillFailing(scope, reading)) && hasLasted(scope, [sli.workloadId], run, forMs);
 }
 
-/** Whether an SLI raises a signal of bad work. That of a route counts as text, and so permits no unattended action. */
+/** Whether an SLI raises a signal of bad work. That of a route counts as text, and so proves nothing to the guard. */
 export const raisesSignal = ({ isTrusted, route }: Sli): boolean => isTrusted || route !== undefined;
 
 /** The SLI behind a signal of bad work, as it reads now. */

@@ -82,7 +82,7 @@ test('an undo is not confirmed, and not taken back, if nobody calls the route af
   expect(versionOf(watched)).not.toBe('v2');
 });
 
-test('a failing route permits no unattended action, even in a trusted log', () => {
+test('a failing route proves no harm to the guard, even in a trusted log', () => {
   const sliSettings = sliSettingsOf(slisSchema.parse([{ workload: 'api', name: 'access-log', trusted: true }]));
   const watched = watch({ policy: presetPolicy('autonomous@2'), sliSettings });
   watched.stack.deploy('api', 'v2');
