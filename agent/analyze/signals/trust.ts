@@ -1,5 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Incident } from '../../../model/incident.ts';
+import type { Incident, RankedCause } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
@@ -23,6 +23,13 @@ export const isAlertIncident = ({ trust, signalIds }: Pick<Incident, 'trust' | '
 /** Whether a signal rests on text, which any client of a service may get into its log, or on the paths that it asks for. */
 export function isTextSignal(signal: Signal): boolean {
   return signalTraits[signal.kind].from === 'text' || signal.condition?.suspected === true || isRouteSignal(signal);
+}
+
+/** Whether only what clients send shows a cause: it was read from log text, or nothing but text stands beside a failing route. */
+export function restsOnText(cause: RankedCause | undefined, { signalIds }: Incident, raised: Iterable<Signal>): boolean {
+  if (cause?.suspected) return true;
+  const own = [...raised].filter(({ id, severity }) => severity !== 'info' && signalIds.includes(id));
+  return own.some(isRouteSignal) && own.every(isTextSignal);
 }
 
 /** The signals that may justify a plan of each trust level. Log text never counts as queried. */

@@ -9,6 +9,7 @@ import { isContainmentPlan } from '../../../model/security/containment-kinds.ts'
 import type { Signal } from '../../../model/signal.ts';
 import { statement, verbatimStatement } from '../../../model/statement.ts';
 import type { AnalysisState } from '../../analyze/analysis-state.ts';
+import { restsOnText } from '../../analyze/signals/trust.ts';
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { blastRadiusOf } from '../../guard/blast-radius.ts';
 import { planFootprintOf } from '../../guard/footprint.ts';
@@ -202,7 +203,7 @@ function draftPlan(
     rehearsal: { status: 'none', why: statement('no-twin') },
     ...(gain === null ? {} : { gain }),
     origin: 'rules',
-    trust: cause.suspected && !isPageOnlyPlan({ steps }) ? 'pushed' : (input.incident.trust ?? 'engine'),
+    trust: restsOnText(cause, input.incident, input.knowledge?.signals.values() ?? []) && !isPageOnlyPlan({ steps }) ? 'pushed' : (input.incident.trust ?? 'engine'),
   };
 }
 

@@ -2,7 +2,7 @@ import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { dataRiskOfUndo, whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
-import { countsAs } from '../../analyze/signals/trust.ts';
+import { countsAs, restsOnText } from '../../analyze/signals/trust.ts';
 import type { Offer } from '../candidate.ts';
 import { unboundDraftParts } from '../candidates/unbound-draft.ts';
 import { workloadsBehind } from '../moves/workload-facts.ts';
@@ -35,7 +35,7 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
     ...parts,
     ...unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs }),
     playbook: undoPlaybook,
-    trust: cause?.suspected ? trustWithoutText(changes, situation) : (incident.trust ?? 'engine'),
+    trust: restsOnText(cause, incident, agent.knowledge.signals.values()) ? trustWithoutText(changes, situation) : (incident.trust ?? 'engine'),
   };
   return [{ draft }];
 }

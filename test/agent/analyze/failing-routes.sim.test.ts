@@ -88,4 +88,6 @@ test('a failing route proves no harm to the guard, even in a trusted log', () =>
   watched.stack.deploy('api', 'v2');
   watched.uploads.status = () => 403;
   expect([isPaged(watched.run(400)), watched.actions]).toEqual([true, []]);
+  const trusts = watched.records.flatMap((record) => (record.type === 'plan' ? record.trust : []));
+  expect(new Set(trusts)).toEqual(new Set(['pushed']));
 });
