@@ -33,8 +33,8 @@ interface RunningSeriesSearch extends Disposable {
 }
 
 /**
- * Reads what the briefs of open incidents need: the series that moved, the workloads' setups, and after a late start the
- * earlier logs.
+ * Reads what the briefs of open incidents need: the series that moved, the workloads' setups, and the earlier logs,
+ * which also show what output is usual.
  * @param acting the agent's state; null while this process is not active
  */
 export function startSeriesSearch(
@@ -54,6 +54,7 @@ export function startSeriesSearch(
     // The logs say when the fault began, and so which period the search takes as its baseline.
     await readPastLogs(agent, pastLogs, clock.nowMs());
     await search.searchNext(agent, clock.nowMs());
+    await pastLogs.readWatched(agent.monitor, clock.nowMs());
   });
   const setups = new SetupReader(setupReadersOf(options.config, options.integrations, ports), ports.clock, (setup) =>
     emitters.get(setup.source)?.([setup]),

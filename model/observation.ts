@@ -47,8 +47,8 @@ export interface LogLine extends ObservationBase {
   /** From a tail that is read now and then. It comes late and with gaps, so it says nothing of a log's volume. */
   readonly isSampled?: true;
   /**
-   * Set on a line from before the agent started, which was read for the brief and reaches no detector. Every line of its
-   * log since this time is reported.
+   * Set on a line from before the agent started, which shows only what was usual, to the brief and to the search for
+   * stalls. Every line of its log since this time is reported.
    */
   readonly pastFromMs?: number;
   /** If `text` was cut: what the whole line says of a request. */

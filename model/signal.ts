@@ -231,6 +231,8 @@ export interface RecordedStop {
   readonly allLinesPerS: number;
   readonly errorsPerS: number;
   readonly isPartial?: true;
+  /** Set if the output has only fallen behind a line of this workload, which it used to follow. */
+  readonly leaderId?: string;
   readonly demand: { readonly witnessId?: string; readonly isFromText?: true; readonly share?: number };
 }
 

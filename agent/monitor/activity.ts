@@ -7,7 +7,7 @@ import type { ActivityReading, LogLine, MetricSample } from '../../model/observa
 import { isHealthPath } from '../../model/telemetry/http-work.ts';
 import type { TrustLevel } from '../../model/telemetry/trust.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
-import { type Meter, Tally } from './activity/meter.ts';
+import { type Meter, periodAt, Tally } from './activity/meter.ts';
 import { WorkloadActivity } from './activity/workload-activity.ts';
 import { indexInventory } from './inventory-index.ts';
 
@@ -154,6 +154,15 @@ export class Activity {
     }
     if (trust !== 'pushed') note(this.heardAtMs, `workload/${workloadId}`);
     if (mentionsMigration(text)) note(this.migratedAtMs, `workload/${workloadId}`);
+  }
+
+  /** Takes a line from before the agent started. It counts only towards the usual output of a process that still runs. */
+  addPastLine({ entity, text, observedAtMs }: LogLine, trust: TrustLevel, inventory: Inventory | null): void {
+    const { instance } = replicaOf(entity, inventory) ?? {};
+    if (trust !== 'engine' || instance?.state !== 'running' || observedAtMs < (instance.startedAtMs ?? 0)) return;
+    const activity = this.of(instance.workloadId);
+    if (!activity?.loggedMs.fine.at(periodAt(observedAtMs)) || probeMark.test(text)) return;
+    activity.addLine(entity.id, text.slice(0, lineCharsMax), observedAtMs);
   }
 
   #noteProgress(key: EntityKey, text: string, atMs: number): void {

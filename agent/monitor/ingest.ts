@@ -155,6 +155,7 @@ function dropSupersededSeries(monitor: Monitor, observations: readonly Observati
 /** @param written the text before redaction, which is only matched against the owner's causes */
 function ingestLine(monitor: Monitor, line: LogLine, written: string, trust: TrustLevel, nowMs: number): void {
   if (line.pastFromMs !== undefined) {
+    monitor.activity.addPastLine(line, trust, monitor.inventory);
     monitor.logHistory.add(line, monitor.observedInventory, nowMs);
     return;
   }

@@ -92,6 +92,7 @@ import { simTexts } from './ko/sim.ts';
 import { simWorkTexts } from './ko/sim-work.ts';
 import { situationTexts } from './ko/situation.ts';
 import { sliTexts } from './ko/slis.ts';
+import { stallTexts } from './ko/stalls.ts';
 import { stateAfterTexts } from './ko/state-after.ts';
 import { storesTexts } from './ko/stores.ts';
 import { throughputTexts } from './ko/throughput.ts';
@@ -121,6 +122,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...experimentTexts,
   ...moveTexts,
   ...sliTexts,
+  ...stallTexts,
   ...roleTexts,
   ...draftedProfileTexts,
   ...autonomyTexts,

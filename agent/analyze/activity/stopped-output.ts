@@ -17,7 +17,7 @@ export interface StoppedActivity extends StoppedOutput {
 }
 
 /** A rarer template says too little about a workload, such as one route of a busy API. */
-const shareOfLinesMin = 0.1;
+export const shareOfLinesMin = 0.1;
 /** Without network use to confirm it, CPU use must have fallen to this share. Timers use the rest. */
 const cpuAloneRatio = 0.1;
 

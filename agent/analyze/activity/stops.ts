@@ -12,6 +12,8 @@ const baselineEvents = { min: 12, enough: 30 };
 export const missedEventsMin = 15;
 /** Below this share of its usual rate, output has stopped. */
 export const stoppedRatio = 0.25;
+/** Two rates within these ratios of each other run one for one. */
+export const oneForOne = { min: 0.8, max: 1.25 };
 
 export interface Baseline {
   readonly perS: number;

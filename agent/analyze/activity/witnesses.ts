@@ -13,6 +13,7 @@ import { calleesOf, callersOf, exportedBy } from '../services/service-graph.ts';
 import {
   accompaniedShareOf,
   missedEventsMin,
+  oneForOne,
   remainingShareOf,
   type StoppedOutput,
   shareOf,
@@ -41,7 +42,7 @@ export const demandRatio = { kept: 0.75, fallen: 0.5 };
 const expectedMin = 8;
 /** A witness that ran for more of its time without the output is not its demand. */
 const accompaniedShareMin = 0.75;
-const witnessesMax = 20;
+export const witnessesMax = 20;
 /** What one request or job adds to the traffic that a workload receives. With more, most of that is something else. */
 const bytesPerEvent = { min: 100, max: 4_000 };
 
@@ -100,8 +101,6 @@ export function weigh(demands: readonly Demand[]): Demand {
 export const hasFallen = ({ nowMs }: ServiceScope, output: StoppedOutput, share: number): boolean =>
   share < Math.max(demandRatio.fallen, remainingShareOf(output, nowMs) / demandRatio.kept || 0);
 
-/** Two rates within these ratios of each other run one for one. */
-const oneForOne = { min: 0.8, max: 1.25 };
 const isOneForOne = (perS: number, { usualPerS }: StoppedOutput): boolean =>
   perS >= oneForOne.min * usualPerS && perS <= oneForOne.max * usualPerS;
 

@@ -9,6 +9,7 @@ import { readUntil } from '../../monitor/activity/log-coverage.ts';
 import { periodAt } from '../../monitor/activity/meter.ts';
 import type { WorkloadActivity } from '../../monitor/activity/workload-activity.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
+import { keepsUpAgain, type LaggingActivity, laggingActivityOf } from '../activity/lagging-output.ts';
 import { hasResumed, type StoppedActivity, stoppedActivityOf } from '../activity/stopped-output.ts';
 import { accompaniedShareOf, stopOf, stoppedRatio, trendOf } from '../activity/stops.ts';
 import {
@@ -42,14 +43,25 @@ interface Silence {
   demand: Demand;
 }
 
+/** A lag that is being followed. It may be harmless, and so is reported without harm. */
+interface Lagging extends Silence {
+  readonly stopped: LaggingActivity;
+}
+
 export interface ActivityState {
   /** By the workload in which it was seen. */
   readonly silences: Map<string, Silence>;
+  readonly lags: Map<string, Lagging>;
   findings: Finding[];
   checkedPeriod: number;
 }
 
-export const createActivityState = (): ActivityState => ({ silences: new Map(), findings: [], checkedPeriod: 0 });
+export const createActivityState = (): ActivityState => ({
+  silences: new Map(),
+  lags: new Map(),
+  findings: [],
+  checkedPeriod: 0,
+});
 
 const activityDetectorName = 'activity';
 /** How long a stop is followed outside an incident. Without demand, that is as long as the time before it is kept. */
@@ -70,6 +82,7 @@ const texts = {
   witnessed: phrase('{0}, while {1} still gets work'),
   due: phrase('{0}, while work is due'),
   unknown: phrase('{0}; whether it still gets work is not known'),
+  lags: phrase('a line that it logged {0} times a minute has fallen behind a line of {1} that it used to follow'),
   replica: phrase('it has stopped logging {0} lines a minute, while the other replicas go on'),
 };
 
@@ -84,35 +97,46 @@ export function findStoppedActivity(context: AnalysisContext, state: ActivitySta
   if (period === state.checkedPeriod) return state.findings;
   state.checkedPeriod = period;
   resumeSilences(context, state);
-  for (const id of state.silences.keys()) if (!topology.workloads.get(id)?.desired) state.silences.delete(id);
+  for (const followed of [state.silences, state.lags])
+    for (const id of followed.keys()) if (!topology.workloads.get(id)?.desired) followed.delete(id);
   const ofReplicas: Finding[] = [];
   for (const { id, desired } of monitor.activity.workloads.size > 0 ? topology.workloads.values() : []) {
     const activity = monitor.activity.of(id);
     if (activity === undefined || !desired || topology.jobs.has(id) || isMonitoring(topology, id)) continue;
     noteOutages(context, id, activity);
     follow(context, state, id, activity);
+    followLag(context, state, id, activity);
     if (!state.silences.has(id)) ofReplicas.push(...findSilentReplicas(context, id, activity));
   }
   const silences = [...state.silences.values()];
   const reported = silences.filter((silence) => isReported(context, silence) && !isStarved(context, silence, silences));
-  const bySubject = new Map(reported.map((silence) => [silence.subjectId, silence]));
-  state.findings = [...bySubject.values().map(findingOf), ...ofReplicas];
+  const lags = [...state.lags.values()].filter((lag) => isLagReported(context, lag, silences));
+  const findings = [
+    ...lags.map((lag) => findingOf(lag, lag.stopped.leaderId)),
+    ...reported.map((one) => findingOf(one)),
+  ];
+  const bySubject = new Map(findings.map((finding) => [finding.entity.id, finding]));
+  state.findings = [...bySubject.values(), ...ofReplicas];
   return state.findings;
 }
 
 /** Takes up the stops of the incidents that were open when the agent started. Its meters hold nothing from before them. */
-function resumeSilences({ exclusions, monitor }: AnalysisContext, { silences }: ActivityState): void {
+function resumeSilences({ exclusions, monitor }: AnalysisContext, { silences, lags }: ActivityState): void {
   for (const { stop, entity, sinceMs, atMs, range, harm } of exclusions?.symptoms.values() ?? []) {
     // Only a detector that clears a signal gives it a range. A restart of the agent records it as cleared without one.
-    if (!stop || range || atMs >= (monitor.beganAtMs ?? 0) || silences.has(stop.seenInId)) continue;
-    const { seenInId, demand, ...rates } = stop;
+    if (!stop || range || atMs >= (monitor.beganAtMs ?? 0)) continue;
+    const { seenInId, demand, leaderId, ...rates } = stop;
+    if (silences.has(seenInId) || lags.has(seenInId)) continue;
     const usualPerS = stop.kind === 'usage' ? Number.NaN : stop.meterPerS;
-    silences.set(seenInId, {
-      stopped: { ...rates, sinceMs, usualPerS, meters: [], outages: [] },
+    const stopped = { ...rates, sinceMs, usualPerS, meters: [], outages: [] };
+    const silence: Silence = {
+      stopped,
       seenInId,
       subjectId: entity.id,
       demand: { ...demand, state: harm ? 'continues' : 'unknown' },
-    });
+    };
+    if (leaderId === undefined) silences.set(seenInId, silence);
+    else lags.set(seenInId, { ...silence, stopped: { ...stopped, leaderId } });
   }
 }
 
@@ -139,7 +163,8 @@ function noteOutages(context: AnalysisContext, id: string, activity: WorkloadAct
 function follow(context: AnalysisContext, { silences }: ActivityState, id: string, activity: WorkloadActivity): void {
   const known = silences.get(id);
   if (known && hasEnded(context, known, activity)) return void silences.delete(id);
-  const found = known?.demand.state === 'continues' ? null : newSilence(context, id, activity);
+  const latest = known?.demand.state === 'continues' ? null : stoppedActivityOf(context, id, activity);
+  const found = latest && silenceOf(context, id, activity, latest);
   // Output that had only fallen may stop altogether later.
   const isNew =
     found !== null &&
@@ -162,18 +187,45 @@ function follow(context: AnalysisContext, { silences }: ActivityState, id: strin
   activity.stall = { fromMs: stopped.sinceMs, toMs: context.nowMs };
 }
 
-/** The stop behind an open incident ends only when the output returns. */
-function hasEnded(context: AnalysisContext, silence: Silence, activity: WorkloadActivity): boolean {
-  const { stopped, seenInId, subjectId, demand } = silence;
-  const continues = demand.state === 'continues';
-  const isOpen = context.exclusions?.symptoms.has(`activity-stopped:${entityKey(workloadRef(subjectId))}`);
-  const hasExpired = context.nowMs - stopped.sinceMs > followedMs[continues ? 'withDemand' : 'without'];
-  return (hasExpired && !isOpen) || hasResumed(context, seenInId, activity, stopped, continues ? demand.share : 1);
+/** A lag is looked for where no stall is known. One that proves a stall is followed as a stall from then on. */
+function followLag(
+  context: AnalysisContext,
+  { silences, lags }: ActivityState,
+  id: string,
+  activity: WorkloadActivity,
+) {
+  const known = lags.get(id);
+  if (silences.get(id)?.demand.state === 'continues') return void lags.delete(id);
+  if (known && (hasExpired(context, known) || keepsUpAgain(context, id, activity, known.stopped)))
+    return void lags.delete(id);
+  const stopped = laggingActivityOf(context, id, activity);
+  const found = stopped && silenceOf(context, id, activity, stopped);
+  if (!stopped || !found || lacksReplicas(context, found.subjectId)) return;
+  if (!stopped.isStall) return void lags.set(id, known ?? { ...found, stopped, subjectId: id });
+  const share = Math.min(1, stopped.lag?.leaderShare ?? 1);
+  silences.set(id, { ...found, demand: { state: 'continues', witnessId: stopped.leaderId, isFromText: true, share } });
+  lags.delete(id);
 }
 
-function newSilence(context: AnalysisContext, id: string, activity: WorkloadActivity): Silence | null {
-  const stopped = stoppedActivityOf(context, id, activity);
-  if (stopped === null) return null;
+/** The stop behind an open incident ends only when the output returns. */
+function hasExpired({ exclusions, nowMs }: AnalysisContext, { stopped, subjectId, demand }: Silence): boolean {
+  const isOpen = exclusions?.symptoms.has(`activity-stopped:${entityKey(workloadRef(subjectId))}`);
+  return !isOpen && nowMs - stopped.sinceMs > followedMs[demand.state === 'continues' ? 'withDemand' : 'without'];
+}
+
+function hasEnded(context: AnalysisContext, silence: Silence, activity: WorkloadActivity): boolean {
+  const { stopped, seenInId, demand } = silence;
+  const demandShare = demand.state === 'continues' ? demand.share : 1;
+  return hasExpired(context, silence) || hasResumed(context, seenInId, activity, stopped, demandShare);
+}
+
+/** Null until the stop has lasted for longer than a start of its workload explains. */
+function silenceOf(
+  context: AnalysisContext,
+  id: string,
+  activity: WorkloadActivity,
+  stopped: StoppedActivity,
+): Silence | null {
   const subjectId = silentClientOf(context, id, activity, stopped) ?? deletedClientOf(context, id, stopped) ?? id;
   const run = [stopped.sinceMs, context.nowMs].map((atMs) => ({ atMs, value: 0 }));
   return hasLasted(context, [subjectId], run, failingLastsMs)
@@ -248,6 +300,16 @@ function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, de
   return !isCounted(context, subjectId, demand) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
 }
 
+/** Beside a stall or an outage of its application, a lag is only their effect. */
+function isLagReported(context: AnalysisContext, { subjectId }: Lagging, silences: readonly Silence[]): boolean {
+  const application = applicationOf(context.monitor, subjectId);
+  const hasStalled = (other: Silence) =>
+    other.demand.state === 'continues' && applicationOf(context.monitor, other.subjectId) === application;
+  return (
+    !silences.some(hasStalled) && !lacksReplicas(context, subjectId) && !isCounted(context, subjectId, unknownDemand)
+  );
+}
+
 /** Of the stages behind one broker, the first to stop has stalled. The later ones finish its last work and then get none. */
 function isStarved(context: AnalysisContext, { stopped, subjectId }: Silence, all: readonly Silence[]): boolean {
   const fellows = fellowClientsOf(context, subjectId);
@@ -271,12 +333,17 @@ function describeStop({ stopped: { kind, usualPerS, isPartial }, seenInId, subje
   return templated(isRequestKind(kind) ? texts.requests : texts.lines, perMinute(usualPerS));
 }
 
-function findingOf(silence: Silence): Finding {
+/** @param leaderId set for a lag */
+function findingOf(silence: Silence, leaderId?: string): Finding {
   const { stopped, seenInId, subjectId } = silence;
   const { kind, sinceMs, meterPerS, allLinesPerS, errorsPerS, isPartial } = stopped;
   const { state, ...demand } = silence.demand;
   const stop = { seenInId, kind, meterPerS, allLinesPerS, errorsPerS, ...(isPartial && { isPartial }), demand };
   const [what, entity] = [describeStop(silence), workloadRef(subjectId)];
+  if (leaderId !== undefined) {
+    const line = templated(texts.lags, perMinute(stopped.usualPerS), leaderId);
+    return { ...stopFinding(entity, sinceMs, line), stop: { ...stop, leaderId } };
+  }
   if (state !== 'continues') return { ...stopFinding(entity, sinceMs, templated(texts.unknown, what)), stop };
   const { witnessId = subjectId } = demand;
   const why = witnessId === subjectId ? templated(texts.due, what) : templated(texts.witnessed, what, witnessId);
