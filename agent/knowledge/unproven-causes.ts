@@ -1,18 +1,10 @@
 import { isSameEntity } from '../../model/entity.ts';
 import { causeTraits, type Incident, type RankedCause } from '../../model/incident.ts';
+import { placeOnlyCauses } from '../../model/incidents/symptom-causes.ts';
 import { hasUndoStep, onlyRestarts } from '../../model/plans/moves.ts';
 import type { Knowledge } from './knowledge-types.ts';
 
 /* The planner may act on any diagnosis. These say when people must not be told that it is the cause. */
-
-/** These causes say where a fault shows, and not what it is. */
-const symptomCauses: readonly string[] = [
-  'failing-service',
-  'slow-service',
-  'traffic-lost',
-  'slow-sink',
-  'errors-logged',
-];
 
 /** A service whose log has gone quiet may only be idle, because the fault is ahead of it. */
 export const isOnlyQuiet = (cause: RankedCause | undefined): boolean =>
@@ -20,7 +12,7 @@ export const isOnlyQuiet = (cause: RankedCause | undefined): boolean =>
 
 export const namesOnlySymptom = (cause: RankedCause | undefined): boolean =>
   cause === undefined ||
-  symptomCauses.includes(cause.kind) ||
+  placeOnlyCauses.has(cause.kind) ||
   causeTraits[cause.kind]?.generic === true ||
   isOnlyQuiet(cause);
 

@@ -4,6 +4,7 @@ import { dataRiskOfUndo, whyNotUndoable } from '../../../model/changes/undo-boun
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
+import { placeOnlyCauses } from '../../../model/incidents/symptom-causes.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
@@ -49,9 +50,8 @@ export const onsetSlackMs = 20_000;
 /** A change that has ended keeps its rank this long, so that the symptoms that it leaves are not blamed on the next one. */
 export const aftermathMs = 5 * minuteMs;
 
-/** Causes that say no more than where a fault shows. */
-const symptomCauses =
-  /^(errors-logged|failing-service|slow-service|traffic-lost|idle-consumers|slow-sink|human-action)$/;
+/** Causes that leave open whether a change brought the fault about. */
+const openCauses = new Set([...placeOnlyCauses, 'idle-consumers', 'human-action']);
 /** Causes that a change of another workload does not bring about. */
 const independentCauses =
   /^(instance-(crash|hang|removed)|unresponsive-service|node-|zone-|partition|disk-|load-surge)/;
@@ -96,7 +96,7 @@ export function rankChanges(scope: Scope): SuspectChange[] {
   if (candidates.length === 0) return [];
   const fault = faultOf(scope);
   const near = candidates.flatMap((change) => featuresOf(change, fault).map((features) => ({ change, features })));
-  const isUnexplained = fault.cause === undefined || symptomCauses.test(fault.cause.kind);
+  const isUnexplained = fault.cause === undefined || openCauses.has(fault.cause.kind);
   const isAlone = (change: RecordedChange) =>
     isUnexplained &&
     near.every((other) => other.change === change || isSameDeploy(other.change, change)) &&
@@ -324,7 +324,7 @@ function isFixOfEarlier(change: RecordedChange, { topology, signals, onsetsMs }:
 
 /** Whether the fault is established in a workload that neither got the change nor depends on one that did. */
 function isOfVictim({ workloadIds }: RecordedChange, { cause, culpritIds, topology }: Fault): boolean {
-  if (cause === undefined || cause.suspected || symptomCauses.test(cause.kind) || culpritIds.length === 0) return false;
+  if (cause === undefined || cause.suspected || openCauses.has(cause.kind) || culpritIds.length === 0) return false;
   const needed = withAllCallees(topology, culpritIds);
   return workloadIds.every((id) => !needed.has(id));
 }

@@ -1,4 +1,5 @@
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
+import { placeOnlyCauses } from '../../../model/incidents/symptom-causes.ts';
 import { type ConditionSignal, isConditionSignal, type Signal } from '../../../model/signal.ts';
 
 /** The source of the conditions that profiles and streamed logs give. */
@@ -16,9 +17,10 @@ export const reachedIds = ({ entity, explains }: ReportedCondition): string[] =>
 
 /** Causes that say how a service fails, but not why. */
 export const symptomCauses: ReadonlySet<string> = new Set([
-  ...['failing-service', 'slow-service', 'slow-sink', 'traffic-lost', 'idle-consumers', 'unresponsive-service'],
+  ...placeOnlyCauses,
+  ...['idle-consumers', 'unresponsive-service'],
   ...['crash-loop', 'instance-hang', 'resource-exhaustion', 'load-surge'],
-  ...['errors-logged', 'container-crashing', 'probe-failing', 'replicas-unavailable', 'status-failing', 'run-failed'],
+  ...['container-crashing', 'probe-failing', 'replicas-unavailable', 'status-failing', 'run-failed'],
   'blackbox-target-failing',
 ]);
 
