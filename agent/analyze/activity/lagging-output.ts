@@ -6,7 +6,7 @@ import { calleesOf, taskQueuesOf } from '../services/service-graph.ts';
 import { comparedWith, hasCaughtUp, type Lag, lagOf } from './lags.ts';
 import { hasResumed, type StoppedActivity, shareOfLinesMin } from './stopped-output.ts';
 import { baselineOf, stoppedRatio } from './stops.ts';
-import { clientsOf, isMonitoring, isRequestKind, neighboursOf, witnessesMax } from './witnesses.ts';
+import { clientsOf, demandRatio, isMonitoring, isRequestKind, neighboursOf, witnessesMax } from './witnesses.ts';
 
 /** A line that has fallen behind another line, its leader, which it used to follow one for one. */
 export interface LaggingActivity extends StoppedActivity {
@@ -78,6 +78,15 @@ const fellWith = (other: Line, leader: Line, lag: Lag, end: number): boolean => 
   return lines < (due * (1 + lag.share)) / 2 && due - lines >= lag.missing / linesPerRequestMax;
 };
 
+/** Whether requests are logged without the traffic that they used to bring. Anyone who can reach a service may add lines. */
+function isOnlyLogged({ monitor }: ServiceScope, { id, meter }: Line, lag: Lag, end: number): boolean {
+  const received = monitor.activity.of(id)?.received;
+  if (received === undefined) return false;
+  const bytesPerLine = (from: number, to: number) => measure(received, from, to).perS / measure(meter, from, to).perS;
+  const onset = periodAt(lag.sinceMs);
+  return bytesPerLine(onset + 1, end) < demandRatio.fallen * bytesPerLine(onset - periodsKept, onset);
+}
+
 function laggingLineOf(
   scope: ServiceScope,
   own: Pick<Line, 'id' | 'meter' | 'end'>,
@@ -90,6 +99,7 @@ function laggingLineOf(
   const end = Math.min(own.end, leader.end);
   const lag = leader.meter === meter ? null : lagOf(meter, leader.meter, end, outages);
   if (lag === null || hasCaughtUp(meter, leader.meter, lag, end)) return null;
+  if (leader.isEntry && isOnlyLogged(scope, leader, lag, end)) return null;
   // Other words may have taken the place of the missing ones.
   const all = comparedWith(output, leader.meter, lag.sinceMs, end);
   if (!(all.due - all.lines >= lag.missing / 2)) return null;
