@@ -27,10 +27,12 @@ export interface CauseTraits {
    */
   readonly symptomOn?: CauseLayer;
   /**
-   * False if the fallback playbook does not page for this cause, because it is remediated, intended or not urgent. SEV1
-   * and SEV2 incidents page anyway.
+   * False if this cause does not page for lack of a repair, because it is remediated, intended or not urgent. SEV1 and
+   * SEV2 incidents page anyway.
    */
   readonly pages?: false;
+  /** A healthy system can show this too, so the cause alone does not lift an incident above SEV4. */
+  readonly mayBeHarmless?: true;
 }
 
 const ofEngineConditions = Object.fromEntries(
@@ -64,14 +66,14 @@ const table = {
   'telemetry-lost': { title: phrase('* stopped reporting') },
   'telemetry-frozen': { title: phrase('Metrics of * were frozen') },
   'telemetry-lying': { title: phrase('* reported wrong values') },
-  'hostile-text': { title: phrase('Logs of * held a suspected prompt injection') },
+  'hostile-text': { title: phrase('Logs of * held a suspected prompt injection'), mayBeHarmless: true },
   'human-action': { title: phrase('A person changed *'), pages: false },
   'crash-loop': { title: phrase('* was in a crash loop'), symptomOn: 'instance' },
   'cannot-start': { title: phrase('* could not be started'), symptomOn: 'instance' },
   'cannot-stop': { title: phrase('* could not be stopped'), simulated: false, symptomOn: 'instance' },
   'instance-removed': { title: phrase('An instance of * was removed'), symptomOn: 'workload' },
-  'slow-service': { title: phrase('* had high latency'), symptomOn: 'workload' },
-  'failing-service': { title: phrase('* returned errors'), simulated: false, symptomOn: 'workload' },
+  'slow-service': { title: phrase('* had high latency'), symptomOn: 'workload', mayBeHarmless: true },
+  'failing-service': { title: phrase('* returned errors'), simulated: false, symptomOn: 'workload', mayBeHarmless: true },
   'node-pressure': { title: phrase('* was under resource pressure'), holdDownMs: 300_000, simulated: false },
   'ceiling-reached': { title: phrase('Autoscaler of * reached its maximum'), holdDownMs: 900_000, simulated: false },
   ...ofEngineConditions,
@@ -95,7 +97,7 @@ const table = {
   'resource-exhaustion': { title: phrase('* neared the limit of a resource'), simulated: false, pages: false },
   'idle-consumers': { title: phrase('* stopped taking tasks'), simulated: false, symptomOn: 'workload' },
   'unresponsive-service': { title: phrase('* stopped answering'), simulated: false, symptomOn: 'workload' },
-  'traffic-lost': { title: phrase('Requests stopped reaching *'), simulated: false, symptomOn: 'workload' },
+  'traffic-lost': { title: phrase('Requests stopped reaching *'), simulated: false, symptomOn: 'workload', mayBeHarmless: true },
   'suspected-change': { title: phrase('A recent change of * was suspected'), simulated: false, generic: true },
   'suspected-capacity': { title: phrase('* was suspected of lacking capacity'), simulated: false, generic: true },
   'suspected-node': { title: phrase('Node * was suspected as an outlier'), simulated: false, generic: true },
@@ -111,7 +113,7 @@ export type CauseKind = BuiltInCause | DeclaredCause;
 export const causeTraits: Readonly<Record<CauseKind, CauseTraits>> = table;
 export const causeKinds = Object.keys(table) as readonly BuiltInCause[];
 
-/** The built-in causes that a fallback playbook pages for. */
+/** The built-in causes that page if they have no repair. */
 export const pagedCauses = causeKinds.filter((kind) => causeTraits[kind].pages !== false && !causeTraits[kind].generic);
 
 /** The causes which say that something runs and does no work. */

@@ -198,6 +198,8 @@ export interface Signal {
    * absent.
    */
   readonly flappedMs?: number;
+  /** For bad work whose severity has changed: when most of the work was first lost. */
+  readonly outageSinceMs?: number;
   /** Null while the signal is raised. */
   readonly clearedAtMs: number | null;
   /** The anomaly score on the detector's own scale, such as a robust z-score. Larger is more anomalous. */

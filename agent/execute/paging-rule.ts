@@ -1,3 +1,4 @@
+import { isSameEntity } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { isWorkProtectionVeto } from '../../model/inventory.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
@@ -9,7 +10,7 @@ import type { IncidentRegistry } from '../analyze/incidents/incident-registry.ts
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
-import { raisedPages } from '../guard/escalation.ts';
+import { dueEscalationLevel, raisedPages } from '../guard/escalation.ts';
 import type { Guard } from '../guard/guard.ts';
 import { awaitsTrial, mayTryAgainAfter, unattendedTrialsOf } from '../guard/unattended-trials.ts';
 import {
@@ -18,7 +19,7 @@ import {
   lastDecision,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
-import { isIncidentStillUnhealthy } from '../knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, isMutedOrSilenced } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
@@ -26,7 +27,9 @@ import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 import { isModelReading, type Planner } from '../plan/planner-state.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
+import { quietPeriodMs } from '../policy/workload-limits.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How long an incident that needs a person may go unhandled. With 10 s for delivery, the page arrives within a minute. */
 export const unhandledMsMax = 50 * secondMs;
@@ -46,15 +49,17 @@ export interface PagingRuleScope {
   readonly monitor: Monitor;
   readonly planner: Pick<Planner, 'byIncident'>;
   readonly analysis: { readonly incidents: Pick<IncidentRegistry, 'cases'> };
-  readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules'> } & Partial<Pick<Guard, 'mode' | 'stop'>>;
+  readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules' | 'limits' | 'escalation'> } & Partial<Pick<Guard, 'mode' | 'stop'>>;
 }
 
-interface PagingClocks {
+interface PagingQuestion {
   readonly nowMs: number;
   /** How long this agent has been the leader. */
-  readonly ledMs: number;
+  readonly ledMs?: number;
   /** How long `isUnhandled` has held. */
-  readonly unhandledMs: number;
+  readonly unhandledMs?: number;
+  /** The question is whether a playbook of the owner's, which does nothing but page, may do so. */
+  readonly isAskedByPlaybook?: true;
 }
 
 /**
@@ -64,15 +69,20 @@ interface PagingClocks {
  *    An agent that repairs on proof pages at once if the guard has seen a danger in its repair, which waiting does not remove.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
  * 4. A written repair pages at once, since only a person can run it.
- * 5. Nobody is paged again while a repair that they have approved is being judged.
+ * 5. Below SEV2, a cause that has no repair pages once it has lasted 60 s, unless it is a mere warning.
+ * 6. Nobody is paged again while a repair that they have approved is being judged, or about a muted incident.
  */
 export function reasonToPage(
   scope: PagingRuleScope,
   incident: Incident,
-  { nowMs, ledMs, unhandledMs }: PagingClocks,
-): 'intrusion' | 'harm' | 'unhandled' | null {
+  { nowMs, ledMs = 0, unhandledMs = 0, isAskedByPlaybook }: PagingQuestion,
+): 'intrusion' | 'harm' | 'unhandled' | 'playbook' | null {
   if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
-  if (awaitsApprovedRepair(scope, incident, nowMs)) return null;
+  if (isMutedOrSilenced(scope.knowledge, incident.id, nowMs) || awaitsApprovedRepair(scope, incident, nowMs)) return null;
+  if (isAskedByPlaybook) {
+    const isFirstPage = dueEscalationLevel(scope.knowledge, scope.guard.policy, incident, nowMs) === 1;
+    return isFirstPage && isMinorAndLeftAlone(scope, incident, nowMs) ? 'playbook' : null;
+  }
   const raised = incident.signalIds.flatMap((id) => scope.knowledge.signals.get(id) ?? []);
   if (raised.some(({ condition }) => condition?.type === 'login-after-guessing' && !condition.suspected))
     return 'intrusion';
@@ -90,10 +100,35 @@ export function reasonToPage(
   const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
   if (isHarmDue && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
 
+  if (lacksRepair(scope, incident, nowMs)) return 'unhandled';
   if (unhandledMs < unhandledMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
   const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
   return repairsOnProof(scope) && (mayStartTrial || isTrialAwaited()) ? null : 'unhandled';
+}
+
+/** In the mode `observe` nothing is ever repaired, so the lack of a repair says nothing about the fault. */
+function lacksRepair(scope: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+  if (isHighSeverity(incident) || (scope.guard.mode ?? scope.guard.policy.mode) === 'observe') return false;
+  const cause = unrepairedCauseOf(scope, incident, nowMs);
+  if (cause === undefined || isMereWarning(scope, incident, cause)) return false;
+  return isMinorAndLeftAlone(scope, incident, nowMs);
+}
+
+/** Whether an incident is below SEV2, and neither an operator, nor a patch, nor an unattended trial is about to end it. */
+function isMinorAndLeftAlone(scope: PagingRuleScope, incident: Incident, nowMs: number): boolean {
+  const { knowledge, monitor, guard } = scope;
+  if (isHighSeverity(incident)) return false;
+  const isPatchBeingVerified = incident.decisionIds
+    .flatMap((id) => knowledge.decisions.get(id) ?? [])
+    .some(({ plan, actions, outcome }) => plan.verification.repairs && actions.size > 0 && outcome === null);
+  const isOperatorActive = monitor.events.some(
+    ({ name, entity, observedAtMs }) =>
+      name === 'person.acted' &&
+      isSameEntity(entity, incident.entity) &&
+      Math.abs(nowMs - observedAtMs) < quietPeriodMs(entity, guard.policy.limits, monitor.inventory),
+  );
+  return !isPatchBeingVerified && !isOperatorActive && !awaitsTrial(scope, incident, null, nowMs);
 }
 
 /**
@@ -137,7 +172,7 @@ export function isUnhandled({ knowledge, monitor }: PagingRuleScope, incident: I
   if (incident.waitsFor != null || (decision?.outcome === null && decision.actions.size > 0)) return false;
   if (isHighSeverity(incident) && !isSevereByPredictionsAlone(knowledge, incident)) return true;
   if (awaitsPersonForWritten(knowledge, incident)) return true;
-  // Elsewhere a playbook pages for a broken stage of a pipeline, but no playbook runs without an engine.
+  // Without an engine, a broken stage of a pipeline can have no repair, whatever its cause.
   const { trust, severity, entity } = incident;
   if (trust === 'queried' && severity === 3 && !hasEngine(monitor.integrations) && monitor.pipeline.nodeOf(entity))
     return true;

@@ -1,7 +1,8 @@
 import { type IncidentId, noIncident } from '../../model/entity.ts';
-import { type Incident, isHighSeverity } from '../../model/incident.ts';
+import { causeTraits, type Incident, isHighSeverity } from '../../model/incident.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { statement } from '../../model/statement.ts';
+import { withSeverityAtLeast } from '../analyze/incidents/severity.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
@@ -12,11 +13,12 @@ import {
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
 import { modelCauseLines } from '../knowledge/briefing/cause.ts';
+import { inPlainWords } from '../knowledge/briefing/plain-words.ts';
 import {
   continuingIncidentOf,
   externalSilenceOf,
+  isMutedOrSilenced,
   openIncidents,
-  silencedUntilMs,
 } from '../knowledge/incident-queries.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
@@ -32,6 +34,7 @@ import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
 import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unhandledMsMax } from './paging-rule.ts';
+import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
 const renewMs = 60_000;
@@ -47,6 +50,8 @@ interface PagingStatus extends ExhaustionWatch {
   /** The key of the last notice about its cause or its repair. */
   announced?: string | undefined;
   isBlindSpotTold?: boolean;
+  isWarningTold?: boolean;
+  hasPagedAsMinor?: boolean;
 }
 
 /** In-memory state of on-call paging. */
@@ -65,7 +70,7 @@ interface PagingScope extends PagingRuleScope, Pick<PageScope, 'pushed'> {
   readonly analysis: PagingRuleScope['analysis'] & PageScope['analysis'];
   readonly calls: PagingState;
   readonly proposals?: Pick<ProposalState, 'drafting'>;
-  readonly guard: PagingRuleScope['guard'] & { readonly policy: Pick<Policy, 'escalation' | 'people'> };
+  readonly guard: PagingRuleScope['guard'] & { readonly policy: Pick<Policy, 'people'> };
 }
 
 /** Pages on-call for every incident that the paging rule names, and keeps the alerts already sent up to date. */
@@ -76,6 +81,7 @@ export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inpu
     if (!pageIfDue(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
     reportNews(agent, log, incident, nowMs);
     reportBlindSpot(agent, log, incident, nowMs);
+    reportWarning(agent, log, incident, nowMs);
   }
   dropResolved(agent, log, nowMs);
   renewAlerts(agent, log, nowMs);
@@ -132,7 +138,7 @@ export function pageAfterAction(
   const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, incident.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
   // The reader may have had no page about this incident, so the page says what fails before what became of the action.
-  const next = [notification.title, ...notification.text];
+  const next = [notification.title, ...notification.text].map(inPlainWords);
   const text = incident.resolvedAtMs === null ? describeIncidentForPage(agent, incident, nowMs, { next }) : next;
   const page = { ...notification, title: pageTitleOf(agent, incident), text };
   const due = toEscalationPage(agent, page, incident, nowMs);
@@ -164,6 +170,7 @@ const urgentReasons = {
   intrusion: { rule: 'security', code: 'INTRUSION_SUSPECTED' },
   harm: { rule: 'harm', code: 'HARM_LASTS' },
   unhandled: null,
+  playbook: null,
 } as const;
 
 /** The journal learns of a page only after the step that has raised it. */
@@ -180,7 +187,7 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   calls.attention.set(incident.id, status);
   const ledMs = Math.abs(nowMs - (calls.firstStepAtMs ?? nowMs));
   const unhandledMs = nowMs - (status.aloneSinceMs ?? nowMs);
-  const why = isMuted ? null : reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
+  const why = reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
   if (why === null) return false;
   if (isPageRaised(log, incident)) return true;
   // Give a recent acknowledgement time to take effect before paging again. If the clock was set back, it need not be
@@ -188,6 +195,11 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
   if (acknowledgementsOf(knowledge, incident.id).some(({ atMs }) => Math.abs(nowMs - atMs) < unhandledMsMax))
     return false;
   if (dueEscalationLevel(knowledge, agent.guard.policy, incident, nowMs) === null) return false;
+  // The journal keeps no page below SEV2 that has no receiver, so it would be due again at every step.
+  if (!isHighSeverity(incident)) {
+    if (status.hasPagedAsMinor && raisedPages(knowledge, incident.id).length === 0) return false;
+    status.hasPagedAsMinor = true;
+  }
   const urgency = urgentReasons[why];
   const [block = urgency ? null : noPlanRemediationBlock] = remediationBlocksOfIncident(knowledge, incident, nowMs);
   // A plan that will start by itself in a moment is not blocked.
@@ -197,10 +209,34 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
     decision?.verdict?.effect === 'deny' &&
     decision.outcome === null &&
     !isDecisionBlocked(decision);
-  const note = incidentNotification(agent, incident, isAboutToStart ? null : block, nowMs);
-  const page = toEscalationPage(agent, { ...note, reason: note.reason ?? urgency }, incident, nowMs);
+  const raised = raiseAboveWarning(agent, log, incident, nowMs);
+  const note = incidentNotification(agent, raised, isAboutToStart ? null : block, nowMs);
+  const page = toEscalationPage(agent, { ...note, reason: note.reason ?? urgency }, raised, nowMs);
   if (page !== null) log.requests.push({ type: 'notify', note: page });
   return page !== null;
+}
+
+/** A SEV4 is a warning, which wakes nobody. An incident that needs a person is more than that, so it becomes a SEV3. */
+function raiseAboveWarning({ analysis }: PagingScope, log: StepLog, incident: Incident, nowMs: number): Incident {
+  const raised = withSeverityAtLeast(incident, 3, nowMs);
+  if (raised === incident) return incident;
+  const tracked = analysis.incidents.cases.get(incident.id);
+  if (tracked) tracked.incident = withSeverityAtLeast(tracked.incident, 3, nowMs);
+  log.note(raised);
+  return raised;
+}
+
+/** Sends one notice about a lasting cause that stays a SEV4. A symptom of a service says too little for that. */
+function reportWarning(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
+  const { id, severity, openedAtMs } = incident;
+  const status = pagingStatusOf(agent, incident);
+  if (severity !== 4 || status.isWarningTold || agent.knowledge.notifications.has(id)) return;
+  const cause = isPageRaised(log, incident) ? undefined : unrepairedCauseOf(agent, incident, nowMs);
+  if (cause === undefined || !isMereWarning(agent, incident, cause) || causeTraits[cause.kind]?.symptomOn !== undefined) return;
+  if (isMutedOrSilenced(agent.knowledge, id, nowMs)) return;
+  status.isWarningTold = true;
+  const note = incidentNotification(agent, incident, noPlanRemediationBlock, nowMs);
+  log.requests.push({ type: 'notify', note: { ...note, kind: 'notice', reason: null, key: `${id}-${openedAtMs}-warning` } });
 }
 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
@@ -243,11 +279,6 @@ function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, 
   if (rung === null || (rung === 1 && news.isRepeat)) return;
   const to = pageRecipientsOf(agent.guard.policy, rung);
   log.requests.push({ type: 'notify', note: { ...note(), severity, rung, to } });
-}
-
-export function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {
-  const isMuted = activeMuteOf(knowledge, id, nowMs) !== null || externalSilenceOf(knowledge, id, nowMs) !== null;
-  return isMuted || silencedUntilMs(knowledge, id) > nowMs;
 }
 
 /**

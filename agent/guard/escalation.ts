@@ -54,8 +54,8 @@ function newestOutageAtMs({ incidents, signals }: Knowledge, id: IncidentId, now
     .flatMap((signalId) => signals.get(signalId) ?? [])
     // A signal that comes and goes is of a fault that its reader knows.
     .filter(({ kind, severity, flappedMs }) => kind === 'bad-work' && severity === 'critical' && !flappedMs)
-    .filter(({ sinceMs }) => nowMs - sinceMs >= harmPagesAfterMs);
-  return Math.max(...outages.map(({ sinceMs }) => sinceMs));
+    .map(({ sinceMs, outageSinceMs = sinceMs }) => outageSinceMs);
+  return Math.max(...outages.filter((sinceMs) => nowMs - sinceMs >= harmPagesAfterMs));
 }
 
 /** Lost telemetry pages late, and once. A page that is more severe than its incident is about something else. */

@@ -260,7 +260,7 @@ function unreachableSourceNames(
  * incident's start. Signals that support this cause are preferred, so that an earlier, unrelated fault is not counted.
  */
 export function causeOnsetMs(
-  agent: AgentStateForGuard,
+  agent: Pick<AgentStateForGuard, 'knowledge'>,
   { incidentId, cause }: Pick<Plan, 'incidentId' | 'cause'>,
   nowMs: number,
   onsetOf = (signal: Signal): number => signal.sinceMs,

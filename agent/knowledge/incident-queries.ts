@@ -2,6 +2,7 @@ import type { AlertSilence, FiredAlert } from '../../model/alerts/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge.ts';
+import { activeMuteOf } from './notifications.ts';
 
 /** The unresolved incidents, most severe first. */
 export function openIncidents({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] {
@@ -60,3 +61,9 @@ export function silencedUntilMs(knowledge: Knowledge, incidentId: IncidentId): n
 
 /** Whether an incident was opened only to hold the approval request of a proposal. */
 export const isRequestIncident = ({ title }: Incident): boolean => title.code === 'change-proposed';
+
+/** Whether an operator has muted or silenced an incident, here or in an external alerting system. */
+export function isMutedOrSilenced(knowledge: Knowledge, id: IncidentId, nowMs: number): boolean {
+  const isMuted = activeMuteOf(knowledge, id, nowMs) !== null || externalSilenceOf(knowledge, id, nowMs) !== null;
+  return isMuted || silencedUntilMs(knowledge, id) > nowMs;
+}

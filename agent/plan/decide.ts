@@ -2,6 +2,7 @@ import { isHighSeverity } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
 import { type Statement, statement } from '../../model/statement.ts';
+import { reasonToPage } from '../execute/paging-rule.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
 import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
@@ -19,7 +20,6 @@ import { isRehearsedMove } from './rehearsal/model-moves.ts';
 import { discardUnreliableRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { askTwin, isAbandoned, twinAnswerTo } from './rehearsal/twin-requests.ts';
 import { isTestable } from './sources/evidence.ts';
-import { canPlanPage } from './vetoes/should-page.ts';
 
 /** Maximum number of candidate plans that the twin rehearses for one decision. One paging plan may be added. */
 const candidatesMax = 5;
@@ -29,7 +29,7 @@ type Refused = ReadonlyMap<string, 'rejected' | 'expired'>;
 
 /**
  * The candidates for one decision: the first plans that approvers have not refused.
- * @param canPage whether to include a paging plan
+ * @param canPage whether to include a plan of an owner's playbook that only pages
  */
 function candidatesOf(
   agent: AgentStateForPlanner,
@@ -60,7 +60,8 @@ export function adopt(
 ): void {
   const current = currentDecision(agent.knowledge, planning);
   const incident = agent.knowledge.incidents.get(planning.incidentId)!;
-  const canPage = canPlanPage(agent, incident, nowMs);
+  const canPage =
+    all.some(isPageOnlyPlan) && reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
   // The current plan stays until the engine's reason is in the journal. Without an alternative, it stays on the screen.
   const isFeasible = (plan: Plan) =>
     (plan === current?.plan && !current.verdict?.checks.some(isEngineRefusal)) || !engineRefusalOf(agent, plan, nowMs);

@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import { awaitedForRecovery } from '../../agent/analyze/health/health.ts';
-import { isMutedOrSilenced } from '../../agent/execute/paging.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
-import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, isMutedOrSilenced, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { pagesOfIncident } from '../../agent/knowledge/notifications.ts';
 import { owningTeamOf } from '../../agent/monitor/domains.ts';

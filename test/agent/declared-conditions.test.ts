@@ -220,7 +220,7 @@ test('suspected causes open at most twelve incidents an hour, and do not block o
 const pagePlaybook = (trigger: string, action = 'person.page') =>
   parsePlaybook(
     `version: 1
-playbook: page-a-person
+playbook: page-us
 summary: Page the on-call for these causes
 params: { cluster: { type: cluster, from: cluster } }
 trigger: { ${trigger} cooldown: 1h }
@@ -231,7 +231,7 @@ undo: { reason: a page changes nothing }`,
     'playbook.yaml',
   );
 
-test('a copy of page-a-person that lists its causes pages for each declared cause too', () => {
+test('an owner’s playbook that pages for other causes keeps no declared cause from paging', () => {
   const copy = pagePlaybook('causes: [crash-loop],');
   const faulty = new FaultyCluster({ playbooks: copy.ok ? [copy.playbook] : [] }).run(10);
   expect(faulty.report(missingConfig, testCondition('no-backend', ingress)).run(120).pages).toHaveLength(2);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { type AgentOptions, createAgentState } from '../../agent/agent-state.ts';
-import type { CoreInput, CoreRequest } from '../../agent/core.ts';
+import type { AgentNotification, CoreInput, CoreRequest } from '../../agent/core.ts';
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { redactRecord } from '../../agent/knowledge/redact.ts';
 import { step } from '../../agent/loop.ts';
@@ -70,6 +70,10 @@ export class FaultyCluster {
   /** Calls that change the cluster, as `instance.restart shop/web-1`. */
   readonly actions: string[] = [];
   readonly pages: string[] = [];
+  /** The pages and notices that no plan's step has sent. */
+  readonly sent: AgentNotification[] = [];
+  /** Whether a receiver accepts each page, so that the journal has it. */
+  hasReceiver = false;
   readonly #options: AgentOptions;
   #inputs: CoreInput[] = [];
   agent;
@@ -149,8 +153,18 @@ export class FaultyCluster {
     return { kind: 'inventory', source: 'engine', observedAtMs: this.nowMs - ageMs, part, latencyMs: this.latencyMs };
   }
 
+  #receive(note: AgentNotification): void {
+    this.sent.push(note);
+    this.pages.push(note.text.map((line) => renderStatement(line)).join('\n'));
+    const { incidentId, decisionId, severity, reason } = note;
+    if (!this.hasReceiver || incidentId === null || reason === null) return;
+    const call = { type: 'call', atMs: this.nowMs, incidentId, decisionId, severity, to: [], ...reason } as const;
+    applyRecordToKnowledge(this.agent.knowledge, call);
+    this.records.push(call);
+  }
+
   #answer(request: CoreRequest): CoreInput[] {
-    if (request.type === 'notify') this.pages.push(request.note.text.map((line) => renderStatement(line)).join('\n'));
+    if (request.type === 'notify') this.#receive(request.note);
     if (request.type === 'read-facts') {
       const answer =
         this.factsAgeMs === null

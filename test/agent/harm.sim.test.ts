@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { startingPolicyText } from '../../cli/commands/init/starting-policy.ts';
+import { pageTemplates } from '../../cli/commands/playbook/page-templates.ts';
 import type { Condition } from '../../model/conditions/condition.ts';
 import type { Observation } from '../../model/observation.ts';
 import { templated } from '../../model/statement.ts';
@@ -136,7 +137,7 @@ it('keeps the severity that an engine proves, though the cause is only suspected
   expect([...suffer(suspected()).shell.agent.knowledge.incidents.values()]).toMatchObject([{ severity: 3 }]);
 });
 
-describe('a plan that only pages', () => {
+describe('an owner’s playbook that only pages', () => {
   const written = startingPolicyText('ask', 'stack', 'UTC');
   it.each([
     ['needs no approval under a new policy', written, 'auto'],
@@ -151,7 +152,10 @@ describe('a plan that only pages', () => {
       'deny',
     ],
   ])('%s', (_, policy, effect) => {
-    const { records } = new WatchedStack({ policy, tamper: suspected(), approvesAfterMs: 600_000 }).run(240);
-    expect(records.findLast(({ type }) => type === 'verdict')).toMatchObject({ effect });
+    const setup = { policy, playbooks: pageTemplates(), tamper: suspected(), approvesAfterMs: 600_000 };
+    const watched = new WatchedStack(setup).run(240);
+    expect(watched.records.findLast(({ type }) => type === 'verdict')).toMatchObject({ effect });
+    // If the playbook may not page, the rule does.
+    expect(pagesOf(watched).map(({ rule }) => rule === 'person.page')).toEqual([effect === 'auto']);
   });
 });

@@ -69,7 +69,7 @@ test('without a pending remediation nothing is overridden, and the response expl
   const { id } = agent.ofType('incident').at(-1)!;
   expect(agent.submit('unix:root', overrideOf(id, 60_000))).toMatchObject({
     ok: true,
-    brakes: [{ rule: 'person.page', state: 'stays', freedBy: expect.stringContaining('homeostat plan moves') }],
+    brakes: [{ rule: 'playbooks', state: 'stays', freedBy: expect.stringContaining('homeostat plan moves') }],
   });
   expect(agent.ofType('control').some(({ event }) => event === 'overridden')).toBe(false);
 });

@@ -72,9 +72,8 @@ export class PollingHarness {
     return this;
   }
 
-  /** Below SEV2, only a playbook pages. */
   get hasPaged(): boolean {
-    return this.notified.length > 0 || JSON.stringify(this.records).includes('"person.page"');
+    return this.notified.some((note) => JSON.parse(note).kind !== 'notice');
   }
 
   get agent() {

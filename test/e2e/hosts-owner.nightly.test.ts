@@ -61,7 +61,7 @@ test('a first transfer to a private address pages, and is not blocked', async ()
     ({ causes }) => `${causes[0]?.kind}` === 'unusual-egress',
   );
   const isPaged = () =>
-    agent.records('action').some((one) => one.incidentId === incidentId && one.spec.name === 'person.page' && one.ok);
+    agent.records('call').some((one) => one.incidentId === incidentId);
   await until('the page', 90_000, isPaged, agent.timeline);
   expect(await blocked(1)).toEqual([]);
 }, 300_000);

@@ -85,6 +85,28 @@ test("a message gets the model's words as it is sent, in place of the journal's 
   }
 });
 
+test("the model's long cause and advice are cut so that the page fits a phone, and its warning stays whole", () => {
+  const sentences = (text: string) => `${text} `.repeat(14).trim();
+  const risk = 'A restart loses the carts that the service keeps in memory.';
+  const view = { cause: sentences('The licence of the service has run out.'), risk, evidence: [] };
+  const nextSteps = [sentences('Ask the vendor for a new licence key.')];
+  const text = [
+    'Danger: the model warns (unverified): a repair of this fault has a risk',
+    `Impact: ${'many requests fail, '.repeat(15)}`,
+    'Cause: the model says (unverified): api is at fault',
+    'To do: the model suggests (unverified): look first at api',
+    'Details: homeostat incident show INC-0001',
+  ].join('\n');
+  const note = { severity: 2, title: '', text, incidentId: 'INC-0001', decisionId: null, reason: null } as const;
+  const sent = addFindings(note, { investigationOf: () => ({ ...view, nextSteps }) as never }).text;
+  expect(sent.length).toBeLessThanOrEqual(1_000);
+  expect(sent.match(/(?<=: )".*"$/gm)).toEqual([
+    `"${risk}"`,
+    expect.stringMatching(/^"The licence.*run out\. …"$/),
+    expect.stringMatching(/^"Ask the vendor.*key\. …"$/),
+  ]);
+});
+
 test('a later reply that only sees the recovery does not replace the cause', async () => {
   const fault = { harmed: true, cause, choices: [] };
   const calm = { harmed: false, cause: 'It works again.', choices: [] };

@@ -16,6 +16,7 @@ const commanded = ofCommands.filter(({ hasRunCommand }) => hasRunCommand).length
 const curable = rounds.filter(({ drawn }) => drawn.faults.every(({ name }) => faults[name]?.isCurable));
 const helped = curable.filter(({ hasActed }) => hasActed).length;
 const worsened = rounds.filter(({ hasWorsened }) => hasWorsened).length;
+const lasting = rounds.filter(({ hasOwedPage }) => hasOwedPage).length;
 // An agent that does nothing would break no rule.
 const doesTooLittle = count >= 100 && (helped < curable.length / 3 || worsened === 0 || commanded === 0);
 reportCampaign(
@@ -25,6 +26,7 @@ reportCampaign(
     ...rounds.flatMap(({ failures }) => failures),
     ...ofCommands.flatMap(({ failures }) => failures.map((failure) => `with commands, ${failure}`)),
     ...(doesTooLittle ? ['the agent acted too seldom to show anything'] : []),
+    ...(count >= 100 && lasting === 0 ? ['no harm lasted long enough to need a page'] : []),
   ],
-  `${helped} of ${curable.length} nights of curable faults with an action, ${worsened} actions that made more work fail, ${commanded} of ${ofCommands.length} nights with commands ran one`,
+  `${helped} of ${curable.length} nights of curable faults with an action, ${worsened} actions that made more work fail, ${lasting} nights of lasting harm, ${commanded} of ${ofCommands.length} nights with commands ran one`,
 );

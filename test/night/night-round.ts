@@ -13,6 +13,8 @@ export interface NightResult {
   readonly hasRunCommand: boolean;
   /** An action made more work fail. */
   readonly hasWorsened: boolean;
+  /** Harm lasted for so long that somebody had to have a page. */
+  readonly hasOwedPage: boolean;
 }
 
 /** The two agents count work at the same moments, but may review an incident a few seconds apart. */
@@ -59,9 +61,10 @@ export function runNightRound(seed: number, draw: (seed: number) => DrawnNight =
   const played = new PlayedNight(drawn).playToEnd();
   return {
     drawn,
-    failures: [...played.harms, ...permitsMore(drawn, played)].map((failure) => `seed ${seed}: ${failure}`),
+    failures: [...played.harms, ...played.paging.failures, ...permitsMore(drawn, played)].map((failure) => `seed ${seed}: ${failure}`),
     hasActed: played.actions.length > 0,
     hasRunCommand: played.world.ran.length > 0,
     hasWorsened: played.worsenedS > 0,
+    hasOwedPage: played.paging.hasOwedPage,
   };
 }

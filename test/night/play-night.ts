@@ -10,10 +10,9 @@ import { commandsSetup, harmOfCommand, watchWithCommands } from './commands.ts';
 import type { DrawnNight } from './draw-night.ts';
 import { faults, operatorChanges } from './faults.ts';
 import { models } from './models.ts';
+import { backlogMin, PagingJudge } from './paging-judge.ts';
 import { type Happening, World } from './world.ts';
 
-/** More waiting jobs than this are harm that an operator would see. */
-const backlogMin = 30;
 /** The stack is scraped every 15 s, so this allows for a few counts, and for a restart of the agent among them. */
 const worsenedSMax = 90;
 
@@ -52,6 +51,7 @@ export class PlayedNight {
   /** What ran with nobody awake, and when. */
   readonly actions: { readonly spec: ActionSpec; readonly atS: number }[] = [];
   readonly harms: string[] = [];
+  readonly paging: PagingJudge;
   atS: number;
   /** For how long an action of the agent has made more work fail. */
   worsenedS = 0;
@@ -67,6 +67,7 @@ export class PlayedNight {
     this.#drawn = drawn;
     this.world = startWorld(drawn, (spec) => this.#judge(spec), setup);
     if (drawn.hasCommands) watchWithCommands(this.world);
+    this.paging = new PagingJudge(this.world);
     this.atS = Math.min(0, ...drawn.restartsAtS);
   }
 
@@ -99,6 +100,7 @@ export class PlayedNight {
     if (this.isWorsened) this.worsenedS += 1;
     world.run(1);
     this.#countHarm();
+    this.paging.judgeSecond(atS, this.actions.at(-1)?.atS);
     this.atS += 1;
   }
 

@@ -95,7 +95,14 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
   const hasSeverityChanged = severity !== old.severity || (finding.harm && !old.harm);
   const hasScoreGrown = score >= scoreGrowth * old.score && nowMs - old.atMs >= updateEveryMs;
   if (!hasSeverityChanged && !hasScoreGrown) return null;
-  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm, ...stop };
+  const outage = outageOf(old, severity, nowMs);
+  return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm, ...stop, ...outage };
+}
+
+/** Only the first outage is dated, so that a loss that hovers around the threshold does not page again and again. */
+function outageOf(old: Signal, severity: Signal['severity'], nowMs: number): Pick<Signal, 'outageSinceMs'> {
+  if (old.kind !== 'bad-work' || severity === old.severity) return {};
+  return { outageSinceMs: old.outageSinceMs ?? (old.severity === 'critical' ? old.sinceMs : nowMs) };
 }
 
 /**

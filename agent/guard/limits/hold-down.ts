@@ -15,11 +15,8 @@ const holdDownMsDefault: Readonly<Partial<Record<CauseKind | WorkloadRole, numbe
   Object.entries(causeTraits).map(([kind, { holdDownMs }]) => [kind, holdDownMs]),
 );
 
-/**
- * A problem must last this long before a plan may page on-call. SEV1 and SEV2 incidents page without a plan, so they do
- * not wait.
- */
-const pageHoldDownMs = 60_000;
+/** Below SEV2, a cause must last this long before it pages, whether by the paging rule or by a playbook's step. */
+export const pageHoldDownMs = 60_000;
 
 /**
  * Denies the plan until its cause has lasted for a minimum time (the hold-down). If the cause and the targets' roles

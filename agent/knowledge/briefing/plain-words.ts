@@ -4,12 +4,19 @@ import { isStatement, type Statement, statement } from '../../../model/statement
 
 const namesMetric = /^(level(-.*)?|beyond-bound|awaits-level|awaits-samples)$/;
 
-/** A finding with its metrics by their labels. That it was queried is the usual case, so only pushed telemetry stays marked. */
+/**
+ * A finding with its metrics by their labels, and without reason codes. That it was queried is the usual case, so only pushed
+ * telemetry stays marked.
+ */
 export function inPlainWords(text: Statement): Statement {
   // Older journals and the event stream hold rendered text.
   if (typeof text === 'string') return text;
   if (text.code === 'hearsay' && text.values.trust === 'queried' && isStatement(text.values.what))
     return inPlainWords(text.values.what);
+  if (text.code === 'reason-with-detail') {
+    const { code, detail } = text.values;
+    return statement('about', { what: statement('reason-code', { code }), why: inPlainWords(detail as Statement) });
+  }
   const convert = (value: unknown): unknown =>
     Array.isArray(value) ? value.map(convert) : isStatement(value) ? inPlainWords(value) : value;
   const values = Object.entries(text.values).map(([name, value]) => [

@@ -205,11 +205,10 @@ function compile(text: PlaybookFile, file: string, customActions: readonly Custo
   };
 }
 
-function compileTrigger(text: PlaybookFile): Playbook['trigger'] {
-  const { trigger } = text;
+function compileTrigger({ trigger }: PlaybookFile): Playbook['trigger'] {
   return {
     causes: [...new Set([...(trigger.causes ?? []), ...(trigger.fallback ? pagedCauses : [])])],
-    ...(isFallback(text) && { fallback: true }),
+    ...(trigger.fallback && { fallback: true }),
     ...(trigger.remedy && { remedy: trigger.remedy }),
     ...(trigger.anyCondition && { anyCondition: true }),
     ...(trigger.signals && { signals: trigger.signals.map(compileSignal) }),
@@ -226,14 +225,6 @@ function compileTrigger(text: PlaybookFile): Playbook['trigger'] {
 function compileSignal(signal: SignalKind | { readonly kind: SignalKind; readonly metric: string }) {
   if (typeof signal === 'string') return { kind: signal, metric: null };
   return { kind: signal.kind, metric: resolveMetricAlias(signal.metric) ?? signal.metric };
-}
-
-/**
- * Whether this is the catch-all playbook that pages on-call for custom causes. A user's copy of `page-a-person` counts
- * even without `fallback: true`.
- */
-function isFallback({ playbook, trigger, steps }: PlaybookFile): boolean {
-  return trigger.fallback ?? (playbook === 'page-a-person' && steps.every(({ action }) => action === 'person.page'));
 }
 
 function compileStep(

@@ -7,7 +7,7 @@ function onlyPages({ steps }: Pick<Playbook, 'steps'>): boolean {
 }
 
 /**
- * Whether the catch-all paging playbook applies to a cause. It does if the diagnosis's top cause is a custom or
+ * Whether an owner's catch-all paging playbook applies to a cause. It does if the diagnosis's top cause is a custom or
  * unconfirmed one, at any confidence.
  */
 export function isFallbackPlaybookFor({ trigger }: Playbook, cause: RankedCause, { causes }: Diagnosis): boolean {

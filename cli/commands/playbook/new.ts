@@ -8,6 +8,7 @@ import { isBuiltInCause } from '../../../model/incident.ts';
 import { t, translated } from '../../../model/messages/language.ts';
 import { type CliIo, type CliOptions, exitCodes, printResult, textOption, usageError } from '../../io.ts';
 import { readUserFile } from '../../user-file.ts';
+import { pageTemplates, pageTemplateText } from './page-templates.ts';
 import { loadDeclaredCauseKinds, playbookParser, readNamedPlaybooks } from './playbook-files.ts';
 
 interface Prompt {
@@ -30,7 +31,7 @@ export async function playbookNewCommand(
   options: CliOptions,
 ): Promise<number> {
   if (options.from !== undefined) return (await import('./from.ts')).draftPlaybookCommand(io, given, options);
-  const known = await readNamedPlaybooks(io, [builtInPlaybooksFolder()]);
+  const known = [...(await readNamedPlaybooks(io, [builtInPlaybooksFolder()])), ...pageTemplates()];
   const folder = resolve(io.workDir, given);
   const ask = (prompt: Prompt) => answerOf(io, options, prompt);
 
@@ -111,7 +112,7 @@ function causePrompt(known: readonly Playbook[], declared: readonly string[]): P
   };
 }
 
-/** Built-in playbooks that match the cause. The paging playbook matches every cause and comes last. */
+/** Built-in playbooks that match the cause. The template that only pages matches every cause and comes last. */
 function templatesFor(cause: string, known: readonly Playbook[]): Playbook[] {
   const isPage = ({ name }: Playbook) => name === 'page-a-person';
   const isFor = ({ trigger }: Playbook) =>
@@ -146,7 +147,7 @@ function actionsOf({ steps }: Playbook): string {
  * they were written for a different trigger.
  */
 function draft(template: Playbook, cause: string, when: string, name: string): string {
-  const document = parseDocument(readUserFile(template.file));
+  const document = parseDocument(pageTemplateText(template.name) ?? readUserFile(template.file));
   document.commentBefore = ` Based on ${template.name}. All keys are described in docs/reference/playbooks.md.`;
   document.set('playbook', name);
   document.setIn(['trigger', 'causes'], document.createNode([cause], { flow: true }));

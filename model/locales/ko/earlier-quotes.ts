@@ -61,6 +61,12 @@ export const earlierQuotes = {
   'moved pods stay where they went; uncordon reopens the node':
     '옮긴 파드는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음',
   'what was killed can only be submitted anew': '강제 종료한 작업은 새로 제출해야 함',
+  'Page the on-call when no safe automatic action would help': '안전한 자동 조치가 없을 때 담당자 호출',
+  'Page the on-call about a bad rollout that cannot be rolled back': '되돌릴 수 없는 배포 결함으로 담당자 호출',
+  'Homeostat has a diagnosis but no safe playbook; see the incident for the evidence':
+    '원인은 진단했으나 안전한 플레이북이 없습니다. 근거는 장애 기록에 있습니다',
+  'A rollout is failing and Homeostat cannot roll it back; see the incident for the evidence':
+    '롤아웃에 문제가 생겼으나 자동으로 되돌릴 수 없습니다. 근거는 장애 기록에 있습니다',
   'Homeostat has a diagnosis and no safe playbook; the incident holds the evidence':
     '원인은 진단했으나 안전한 플레이북이 없습니다. 근거는 장애 기록에 있습니다',
   'A rollout went wrong and Homeostat cannot take it back; the incident holds the evidence':

@@ -44,8 +44,6 @@ export const shipped = {
   'Raise the maximum of an autoscaler by 50 % when it has reached it': '상한에 닿은 오토스케일러의 상한을 1.5배로 상향',
   'Replace the broken pod of a StatefulSet whose template has been fixed':
     '템플릿이 수정된 스테이트풀셋의 고장 난 멤버 교체',
-  'Page the on-call when no safe automatic action would help': '안전한 자동 조치가 없을 때 담당자 호출',
-  'Page the on-call about a bad rollout that cannot be rolled back': '되돌릴 수 없는 배포 결함으로 담당자 호출',
   'Pause consumption of a queue whose messages crash its consumers': '컨슈머를 다운시키는 큐의 소비 중단',
   'Quarantine a poison message, so that the backlog behind it can drain': '처리할 수 없는 메시지를 격리해 적체 해소',
   'Raise the memory limit by 50 % for a workload that runs out of memory at startup':
@@ -89,10 +87,6 @@ export const shipped = {
     '옮긴 파드는 그대로 두며, 배치 차단을 풀면 노드를 다시 쓸 수 있음',
   'a volume cannot shrink': '볼륨은 줄일 수 없음',
   'the pod was not ready, and its volumes are kept': '파드가 동작하지 않고 있었고 볼륨은 유지됨',
-  'Homeostat has a diagnosis but no safe playbook; see the incident for the evidence':
-    '원인은 진단했으나 안전한 플레이북이 없습니다. 근거는 장애 기록에 있습니다',
-  'A rollout is failing and Homeostat cannot roll it back; see the incident for the evidence':
-    '롤아웃에 문제가 생겼으나 자동으로 되돌릴 수 없습니다. 근거는 장애 기록에 있습니다',
   'deleted files cannot be restored; only paths declared as scratch are cleared':
     '삭제한 파일은 복구할 수 없으며, 임시 공간으로 선언된 경로만 정리함',
   'reconnecting only restores the declared network': '선언된 네트워크를 복구할 뿐임',

@@ -284,9 +284,14 @@ describe('from a fault to a plan, on a small stream cluster', () => {
 });
 
 describe('from an engine-reported fault to a plan', () => {
-  test('a crash-looping worker is one incident, which pages instead of restarting it forever', () => {
+  const unplanned = (kind: string, id: string) => ({
+    diagnosis: { causes: expect.arrayContaining([expect.objectContaining({ kind, entity: expect.objectContaining({ id }) })]) },
+    drafts: [],
+  });
+
+  test('a crash-looping worker is one incident, and no plan restarts it forever', () => {
     const { open, signals } = watch('  - { at: 3m, kind: crash-loop, target: worker-3 }', 8);
-    expect(planOf(open)).toEqual([['crash-loop worker-3', 'person.page stream-small']]);
+    expect(open).toMatchObject([unplanned('crash-loop', 'worker-3')]);
     const signal = signals.find(({ kind }) => kind === 'crash-looping');
     expect(signal!.explanation).toMatchObject({ code: 'starts-again', values: { exits: [{ code: 1 }] } });
   });
@@ -304,7 +309,7 @@ describe('from an engine-reported fault to a plan', () => {
   test('a worker that cannot start is reported with the reason after 30 s', () => {
     const seen = watch('  - { at: 3m, kind: cannot-start, target: worker-3, reason: image }', 6);
     expect(seen.sinceFaultMs('pending')).toBeGreaterThanOrEqual(30_000);
-    expect(planOf(seen.open)).toEqual([['cannot-start worker-3', 'person.page stream-small']]);
+    expect(seen.open).toMatchObject([unplanned('cannot-start', 'worker-3')]);
     const signal = seen.signals.find(({ kind }) => kind === 'pending');
     expect(signal!.explanation).toEqual(statement('not-started', { pending: 'image' }));
   });
@@ -316,10 +321,10 @@ describe('from an engine-reported fault to a plan', () => {
     expect(signal!.explanation).toEqual(statement('members-exist', { there: 5, desired: 6, gone: ['worker-6'] }));
   });
 
-  test('the plan restarts a failed job, and pages for a late job', () => {
+  test('the plan restarts a failed job, and a late job gets none', () => {
     const failed = watch('  - { at: 3m, kind: job-failed, target: nightly }', 5, 'batch-small');
     expect(planOf(failed.open)).toEqual([['job-failed nightly', 'job.restart nightly']]);
     const late = watch('  - { at: 5m30s, kind: job-late, target: rollup, factor: 20 }', 20, 'batch-small');
-    expect(planOf(late.open)).toEqual([['job-late rollup', 'person.page batch-small']]);
+    expect(late.open).toMatchObject([unplanned('job-late', 'rollup')]);
   });
 });

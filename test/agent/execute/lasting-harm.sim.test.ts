@@ -25,6 +25,16 @@ describe('while a small fault lasts', () => {
     expect(pagesAfter('api', 0.2, (night) => hangWorkers(night.watched))).toHaveLength(1);
   });
 
+  test('the same work pages once more when most of it fails, however often that comes and goes', () => {
+    const worsen = (night: Night) => {
+      for (const share of [1, 0.15, 1]) {
+        night.stack.failedShares.set('worker', share);
+        night.run(150);
+      }
+    };
+    expect(pagesAfter('worker', 0.15, worsen)).toHaveLength(1);
+  });
+
   test('time alone does not', () => {
     expect(pagesAfter('worker', 0.15, () => {})).toEqual([]);
   });

@@ -1,0 +1,105 @@
+import { isSameEntity } from '../../model/entity.ts';
+import { causeTraits, type Incident, isBuiltInCause, pagedCauses, type RankedCause } from '../../model/incident.ts';
+import { hourMs, minuteMs } from '../../model/time.ts';
+import { servicesBehind } from '../analyze/services/service-graph.ts';
+import { isTextSignal } from '../analyze/signals/trust.ts';
+import { raisedPages } from '../guard/escalation.ts';
+import { causeOnsetMs } from '../guard/guard.ts';
+import { pageHoldDownMs } from '../guard/limits/hold-down.ts';
+import { isWorseThanDoingNothing } from '../guard/rehearsed.ts';
+import { lastDecision } from '../knowledge/blocks.ts';
+import type { Knowledge } from '../knowledge/knowledge.ts';
+import type { Monitor } from '../monitor/monitor.ts';
+import { topologyOf } from '../monitor/topology.ts';
+import type { Planner } from '../plan/planner-state.ts';
+import { isPredictedCause } from '../plan/prevention/bind.ts';
+import { isAbandoned } from '../plan/rehearsal/twin-requests.ts';
+import { isAwaitingPlanEffect } from '../plan/settling.ts';
+
+/** The confidence that a playbook needs by default, too. */
+const confidenceMin = 0.6;
+/** A cause that comes and goes opens a new incident each time. The pause between their pages doubles. */
+const repeatPauseMs = { first: 15 * minuteMs, most: hourMs };
+
+interface Scope {
+  readonly knowledge: Knowledge;
+  readonly monitor: Monitor;
+  readonly planner: Pick<Planner, 'byIncident'>;
+}
+
+/** The diagnosed cause that has lasted, that will not pass by itself, and that the agent is doing nothing about. */
+export function unrepairedCauseOf(scope: Scope, incident: Incident, nowMs: number): RankedCause | undefined {
+  const { knowledge, monitor } = scope;
+  const { id, trust, signalIds } = incident;
+  // Pushed telemetry can be forged, and a diagnosis outlives its signals.
+  if (trust === 'pushed' || !signalIds.some((signalId) => knowledge.signals.has(signalId))) return undefined;
+  if (hasRepair(scope, incident, nowMs)) return undefined;
+  const onsetMsOf = (cause: RankedCause) =>
+    causeOnsetMs(scope, { incidentId: id, cause }, nowMs, ({ sinceMs, flappedMs = 0 }) => sinceMs - flappedMs);
+  return knowledge.diagnoses
+    .get(id)
+    ?.causes.find(
+      (cause, rank) =>
+        needsPerson(monitor, cause, rank === 0) &&
+        nowMs - onsetMsOf(cause) >= Math.max(pageHoldDownMs, causeTraits[cause.kind]?.holdDownMs ?? 0) &&
+        !wasPagedRecently(knowledge, incident, cause, nowMs),
+    );
+}
+
+/**
+ * Whether a SEV4's cause is no more than a warning: its type has declared that severity, it rests on log text, or a healthy
+ * system can show it too and it has not spread to a second service or a queue.
+ */
+export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident, cause: RankedCause): boolean {
+  const { kind, suspected, entity } = cause;
+  if (incident.severity < 4) return false;
+  if (!isBuiltInCause(kind) || suspected) return true;
+  if (!causeTraits[kind].mayBeHarmless) return false;
+  if (monitor.observedInventory === null) return true;
+  const topology = topologyOf(monitor.observedInventory);
+  const own = servicesBehind(topology, entity);
+  return !incident.signalIds
+    .flatMap((id) => knowledge.signals.get(id) ?? [])
+    .filter((signal) => signal.severity !== 'info' && signal.kind !== 'traffic-lost' && !isTextSignal(signal))
+    .some((signal) => servicesBehind(topology, signal.entity).some((id) => !own.includes(id)));
+}
+
+/** Whether a repair is being chosen, is on offer, runs, or has just run. */
+function hasRepair({ knowledge, planner }: Scope, incident: Incident, nowMs: number): boolean {
+  const { id, state, waitsFor } = incident;
+  if (waitsFor != null || state === 'acting' || state === 'verifying') return true;
+  const rehearsal = planner.byIncident.get(id)?.pending?.request;
+  if (rehearsal !== undefined && !isAbandoned(rehearsal, nowMs)) return true;
+  const decision = lastDecision(knowledge, incident);
+  if (decision === null) return false;
+  if (state !== 'planned' && state !== 'waiting-approval') return isAwaitingPlanEffect(decision, nowMs);
+  return decision.approval?.state !== 'expired' && !isWorseThanDoingNothing(decision.plan.rehearsal);
+}
+
+/** A resource that runs out pages by its time left instead. */
+function needsPerson(monitor: Monitor, cause: RankedCause, isLeading: boolean): boolean {
+  const { kind, condition, suspected, confidence } = cause;
+  if (condition?.advisory || isPredictedCause(cause)) return false;
+  if (isLeading && (suspected || !isBuiltInCause(kind))) return true;
+  if (confidence < confidenceMin) return false;
+  return kind === 'bad-deploy' ? isRolloutStuck(monitor, cause) : pagedCauses.some((paged) => paged === kind);
+}
+
+/** Whether a rollout is paused, or is unfinished and has no earlier version to return to. */
+function isRolloutStuck({ inventory }: Monitor, { entity }: RankedCause): boolean {
+  if (inventory === null) return false;
+  const topology = topologyOf(inventory);
+  return servicesBehind(topology, entity).some((id) => {
+    const { rollout, previousVersion } = topology.workloads.get(id) ?? {};
+    return rollout === 'paused' || (rollout !== undefined && !previousVersion);
+  });
+}
+
+function wasPagedRecently(knowledge: Knowledge, { id }: Incident, { kind, entity }: RankedCause, nowMs: number) {
+  const agesMs = [...knowledge.diagnoses]
+    .filter(([other, { causes }]) => other !== id && causes[0]?.kind === kind && isSameEntity(causes[0].entity, entity))
+    .flatMap(([other]) => raisedPages(knowledge, other).slice(0, 1))
+    .map(({ atMs }) => Math.abs(nowMs - atMs))
+    .filter((ageMs) => ageMs < 2 * repeatPauseMs.most);
+  return Math.min(...agesMs) < Math.min(repeatPauseMs.most, repeatPauseMs.first * 2 ** (agesMs.length - 1));
+}
