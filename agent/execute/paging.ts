@@ -226,17 +226,17 @@ function raiseAboveWarning({ analysis }: PagingScope, log: StepLog, incident: In
   return raised;
 }
 
-/** Sends one notice about a lasting cause that stays a SEV4. A symptom of a service says too little for that. */
+/** Sends one notice about a lasting cause that is a mere warning. A symptom of a service says too little for that. */
 function reportWarning(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
-  const { id, severity, openedAtMs } = incident;
+  const { id, openedAtMs } = incident;
   const status = pagingStatusOf(agent, incident);
-  if (severity !== 4 || status.isWarningTold || agent.knowledge.notifications.has(id)) return;
+  if (isHighSeverity(incident) || status.isWarningTold || agent.knowledge.notifications.has(id)) return;
   const cause = isPageRaised(log, incident) ? undefined : unrepairedCauseOf(agent, incident, nowMs);
   if (cause === undefined || !isMereWarning(agent, incident, cause) || causeTraits[cause.kind]?.symptomOn !== undefined) return;
   if (isMutedOrSilenced(agent.knowledge, id, nowMs)) return;
   status.isWarningTold = true;
   const note = incidentNotification(agent, incident, noPlanRemediationBlock, nowMs);
-  log.requests.push({ type: 'notify', note: { ...note, kind: 'notice', reason: null, key: `${id}-${openedAtMs}-warning` } });
+  log.requests.push({ type: 'notify', note: { ...note, kind: 'notice', severity: 4, reason: null, key: `${id}-${openedAtMs}-warning` } });
 }
 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {

@@ -30,9 +30,9 @@ interface Scope {
 /** The diagnosed cause that has lasted, that will not pass by itself, and that the agent is doing nothing about. */
 export function unrepairedCauseOf(scope: Scope, incident: Incident, nowMs: number): RankedCause | undefined {
   const { knowledge, monitor } = scope;
-  const { id, trust, signalIds } = incident;
-  // Pushed telemetry can be forged, and a diagnosis outlives its signals.
-  if (trust === 'pushed' || !signalIds.some((signalId) => knowledge.signals.has(signalId))) return undefined;
+  const { id, signalIds } = incident;
+  // A diagnosis outlives its signals.
+  if (!signalIds.some((signalId) => knowledge.signals.has(signalId))) return undefined;
   if (hasRepair(scope, incident, nowMs)) return undefined;
   const onsetMsOf = (cause: RankedCause) =>
     causeOnsetMs(scope, { incidentId: id, cause }, nowMs, ({ sinceMs, flappedMs = 0 }) => sinceMs - flappedMs);
@@ -47,11 +47,13 @@ export function unrepairedCauseOf(scope: Scope, incident: Incident, nowMs: numbe
 }
 
 /**
- * Whether a SEV4's cause is no more than a warning: its type has declared that severity, it rests on log text, or a healthy
- * system can show it too and it has not spread to a second service or a queue.
+ * Whether a cause is no more than a warning. That of pushed telemetry is, since it can be forged. That of a SEV4 is if its type
+ * has declared that severity, if it rests on log text, or if a healthy system can show it too and it has not spread to a second
+ * service or a queue.
  */
 export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident, cause: RankedCause): boolean {
   const { kind, suspected, entity } = cause;
+  if (incident.trust === 'pushed') return true;
   if (incident.severity < 4) return false;
   if (!isBuiltInCause(kind) || suspected) return true;
   if (!causeTraits[kind].mayBeHarmless) return false;

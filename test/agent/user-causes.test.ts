@@ -68,7 +68,7 @@ test('an alert names its cause, and keeps its trust', () => {
   ]);
   expect(faulty.agent.knowledge.incidents.get('INC-0001')!.trust).toBe('pushed');
   expect(faulty.show()).toContain('off by 12');
-  expect(faulty.incidents()[0]!.state).toBe('waiting-approval');
+  expect(faulty.sent).toMatchObject([{ kind: 'notice' }]);
 });
 
 test('a status cause that an integration reports has the declared title and severity', () => {
