@@ -200,6 +200,10 @@ export function isHighSeverity(incident: Pick<Incident, 'severity'> | undefined)
   return incident !== undefined && incident.severity <= 2;
 }
 
+/** Whether an incident is a SEV4, or is a SEV3 only because it has paged. A page is no evidence for a repair. */
+export const showsOnlyWarnings = ({ severity, signalSeverity = severity }: Incident): boolean =>
+  severity >= 3 && signalSeverity === 4;
+
 export interface Evidence {
   /** `E1`, `E2`: the handle by which the UI and the LLM refer to this evidence. */
   readonly id: string;

@@ -111,7 +111,7 @@ export function reasonToPage(
 function lacksRepair(scope: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   if (isHighSeverity(incident) || (scope.guard.mode ?? scope.guard.policy.mode) === 'observe') return false;
   const cause = unrepairedCauseOf(scope, incident, nowMs);
-  if (cause === undefined || isMereWarning(scope, incident, cause)) return false;
+  if (cause === undefined || isMereWarning(scope, incident, cause, nowMs)) return false;
   return isMinorAndLeftAlone(scope, incident, nowMs);
 }
 

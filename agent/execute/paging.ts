@@ -232,7 +232,7 @@ function reportWarning(agent: PagingScope, log: StepLog, incident: Incident, now
   const status = pagingStatusOf(agent, incident);
   if (isHighSeverity(incident) || status.isWarningTold || agent.knowledge.notifications.has(id)) return;
   const cause = isPageRaised(log, incident) ? undefined : unrepairedCauseOf(agent, incident, nowMs);
-  if (cause === undefined || !isMereWarning(agent, incident, cause) || causeTraits[cause.kind]?.symptomOn !== undefined) return;
+  if (cause === undefined || !isMereWarning(agent, incident, cause, nowMs) || causeTraits[cause.kind]?.symptomOn !== undefined) return;
   if (isMutedOrSilenced(agent.knowledge, id, nowMs)) return;
   status.isWarningTold = true;
   const note = incidentNotification(agent, incident, noPlanRemediationBlock, nowMs);

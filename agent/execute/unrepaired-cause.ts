@@ -1,8 +1,11 @@
 import { isSameEntity } from '../../model/entity.ts';
 import { causeTraits, type Incident, isBuiltInCause, pagedCauses, type RankedCause } from '../../model/incident.ts';
+import type { Sli } from '../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
 import { servicesBehind } from '../analyze/services/service-graph.ts';
 import { isTextSignal } from '../analyze/signals/trust.ts';
+import { slisJudging } from '../analyze/slis/application-state.ts';
+import { readSli } from '../analyze/slis/read-sli.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import { causeOnsetMs } from '../guard/guard.ts';
 import { pageHoldDownMs } from '../guard/limits/hold-down.ts';
@@ -10,6 +13,7 @@ import { isWorseThanDoingNothing } from '../guard/rehearsed.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Monitor } from '../monitor/monitor.ts';
+import { isPushedSli } from '../monitor/slis/ingest-work.ts';
 import { topologyOf } from '../monitor/topology.ts';
 import type { Planner } from '../plan/planner-state.ts';
 import { isPredictedCause } from '../plan/prevention/bind.ts';
@@ -51,7 +55,7 @@ export function unrepairedCauseOf(scope: Scope, incident: Incident, nowMs: numbe
  * has declared that severity, if it rests on log text, or if a healthy system can show it too and it has not spread to a second
  * service or a queue.
  */
-export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident, cause: RankedCause): boolean {
+export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident, cause: RankedCause, nowMs: number): boolean {
   const { kind, suspected, entity } = cause;
   if (incident.trust === 'pushed') return true;
   if (incident.severity < 4) return false;
@@ -60,6 +64,10 @@ export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident,
   if (monitor.observedInventory === null) return true;
   const topology = topologyOf(monitor.observedInventory);
   const own = servicesBehind(topology, entity);
+  const services = { monitor, topology, nowMs };
+  const isBadElsewhere = (sli: Sli) =>
+    !own.includes(sli.workloadId) && !isPushedSli(sli) && readSli(services, sli).state === 'bad';
+  if (slisJudging(services, own).some(isBadElsewhere)) return false;
   return !incident.signalIds
     .flatMap((id) => knowledge.signals.get(id) ?? [])
     .filter((signal) => signal.severity !== 'info' && signal.kind !== 'traffic-lost' && !isTextSignal(signal))

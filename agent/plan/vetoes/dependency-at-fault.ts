@@ -1,4 +1,4 @@
-import type { RankedCause } from '../../../model/incident.ts';
+import { type RankedCause, showsOnlyWarnings } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { type FaultEvidence, faultyDependencies } from '../../analyze/health/dependencies.ts';
@@ -64,8 +64,7 @@ function failingWorkOf({ services, onsetMs }: Fault, workloadId: string): Statem
 
 function causesOfOtherIncidents({ agent: { knowledge }, incident, cause }: Fault): RankedCause[] {
   const others = openIncidents(knowledge).filter(
-    ({ id, severity, trust, pendingRecovery }) =>
-      id !== incident.id && severity <= 3 && trust !== 'pushed' && !pendingRecovery,
+    (other) => other.id !== incident.id && !showsOnlyWarnings(other) && other.trust !== 'pushed' && !other.pendingRecovery,
   );
   // Log text must not hold up the repair of a measured fault.
   return others

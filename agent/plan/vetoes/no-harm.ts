@@ -1,3 +1,4 @@
+import { showsOnlyWarnings } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { templated } from '../../../model/statement.ts';
@@ -12,7 +13,7 @@ export const noHarm: Veto = ({ effect, evidence }, { fault, incident }) => {
   if (effect === null || fault === null) return null;
   // A burst keeps a healthy service busy, but does not stop or kill it.
   const isCertain = evidence === 'fact' && (effect.kind === 'restart' || effect.kind === 'memory');
-  const isMinor = incident.severity > 3 && !fault.symptoms.some(({ kind }) => kind === 'counter-started');
+  const isMinor = showsOnlyWarnings(incident) && !fault.symptoms.some(({ kind }) => kind === 'counter-started');
   return (isMinor && !isCertain) || (evidence === 'guess' && mayBeNoise(fault, effect.workloadId))
     ? templated(phrase('no harm is measured yet'))
     : null;
