@@ -49,7 +49,9 @@ export interface PagingRuleScope {
   readonly monitor: Monitor;
   readonly planner: Pick<Planner, 'byIncident'>;
   readonly analysis: { readonly incidents: Pick<IncidentRegistry, 'cases'> };
-  readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules' | 'limits' | 'escalation'> } & Partial<Pick<Guard, 'mode' | 'stop'>>;
+  readonly guard: { readonly policy: Pick<Policy, 'mode' | 'rules' | 'limits' | 'escalation'> } & Partial<
+    Pick<Guard, 'mode' | 'stop'>
+  >;
 }
 
 interface PagingQuestion {
@@ -78,7 +80,8 @@ export function reasonToPage(
   { nowMs, ledMs = 0, unhandledMs = 0, isAskedByPlaybook }: PagingQuestion,
 ): 'intrusion' | 'harm' | 'unhandled' | 'playbook' | null {
   if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
-  if (isMutedOrSilenced(scope.knowledge, incident.id, nowMs) || awaitsApprovedRepair(scope, incident, nowMs)) return null;
+  if (isMutedOrSilenced(scope.knowledge, incident.id, nowMs) || awaitsApprovedRepair(scope, incident, nowMs))
+    return null;
   if (isAskedByPlaybook) {
     const isFirstPage = dueEscalationLevel(scope.knowledge, scope.guard.policy, incident, nowMs) === 1;
     return isFirstPage && isMinorAndLeftAlone(scope, incident, nowMs) ? 'playbook' : null;

@@ -232,11 +232,19 @@ function reportWarning(agent: PagingScope, log: StepLog, incident: Incident, now
   const status = pagingStatusOf(agent, incident);
   if (isHighSeverity(incident) || status.isWarningTold || agent.knowledge.notifications.has(id)) return;
   const cause = isPageRaised(log, incident) ? undefined : unrepairedCauseOf(agent, incident, nowMs);
-  if (cause === undefined || !isMereWarning(agent, incident, cause, nowMs) || causeTraits[cause.kind]?.symptomOn !== undefined) return;
+  if (
+    cause === undefined ||
+    !isMereWarning(agent, incident, cause, nowMs) ||
+    causeTraits[cause.kind]?.symptomOn !== undefined
+  )
+    return;
   if (isMutedOrSilenced(agent.knowledge, id, nowMs)) return;
   status.isWarningTold = true;
   const note = incidentNotification(agent, incident, noPlanRemediationBlock, nowMs);
-  log.requests.push({ type: 'notify', note: { ...note, kind: 'notice', severity: 4, reason: null, key: `${id}-${openedAtMs}-warning` } });
+  log.requests.push({
+    type: 'notify',
+    note: { ...note, kind: 'notice', severity: 4, reason: null, key: `${id}-${openedAtMs}-warning` },
+  });
 }
 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {

@@ -55,7 +55,12 @@ export function unrepairedCauseOf(scope: Scope, incident: Incident, nowMs: numbe
  * has declared that severity, if it rests on log text, or if a healthy system can show it too and it has not spread to a second
  * service or a queue.
  */
-export function isMereWarning({ knowledge, monitor }: Scope, incident: Incident, cause: RankedCause, nowMs: number): boolean {
+export function isMereWarning(
+  { knowledge, monitor }: Scope,
+  incident: Incident,
+  cause: RankedCause,
+  nowMs: number,
+): boolean {
   const { kind, suspected, entity } = cause;
   if (incident.trust === 'pushed') return true;
   if (incident.severity < 4) return false;

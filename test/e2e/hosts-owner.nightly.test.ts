@@ -60,8 +60,7 @@ test('a first transfer to a private address pages, and is not blocked', async ()
     90_000,
     ({ causes }) => `${causes[0]?.kind}` === 'unusual-egress',
   );
-  const isPaged = () =>
-    agent.records('call').some((one) => one.incidentId === incidentId);
+  const isPaged = () => agent.records('call').some((one) => one.incidentId === incidentId);
   await until('the page', 90_000, isPaged, agent.timeline);
   expect(await blocked(1)).toEqual([]);
 }, 300_000);

@@ -61,7 +61,9 @@ export function runNightRound(seed: number, draw: (seed: number) => DrawnNight =
   const played = new PlayedNight(drawn).playToEnd();
   return {
     drawn,
-    failures: [...played.harms, ...played.paging.failures, ...permitsMore(drawn, played)].map((failure) => `seed ${seed}: ${failure}`),
+    failures: [...played.harms, ...played.paging.failures, ...permitsMore(drawn, played)].map(
+      (failure) => `seed ${seed}: ${failure}`,
+    ),
     hasActed: played.actions.length > 0,
     hasRunCommand: played.world.ran.length > 0,
     hasWorsened: played.worsenedS > 0,

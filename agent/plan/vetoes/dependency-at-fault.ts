@@ -64,7 +64,8 @@ function failingWorkOf({ services, onsetMs }: Fault, workloadId: string): Statem
 
 function causesOfOtherIncidents({ agent: { knowledge }, incident, cause }: Fault): RankedCause[] {
   const others = openIncidents(knowledge).filter(
-    (other) => other.id !== incident.id && !showsOnlyWarnings(other) && other.trust !== 'pushed' && !other.pendingRecovery,
+    (other) =>
+      other.id !== incident.id && !showsOnlyWarnings(other) && other.trust !== 'pushed' && !other.pendingRecovery,
   );
   // Log text must not hold up the repair of a measured fault.
   return others

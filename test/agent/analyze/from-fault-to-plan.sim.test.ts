@@ -285,7 +285,9 @@ describe('from a fault to a plan, on a small stream cluster', () => {
 
 describe('from an engine-reported fault to a plan', () => {
   const unplanned = (kind: string, id: string) => ({
-    diagnosis: { causes: expect.arrayContaining([expect.objectContaining({ kind, entity: expect.objectContaining({ id }) })]) },
+    diagnosis: {
+      causes: expect.arrayContaining([expect.objectContaining({ kind, entity: expect.objectContaining({ id }) })]),
+    },
     drafts: [],
   });
 

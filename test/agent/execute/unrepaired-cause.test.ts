@@ -28,7 +28,11 @@ describe('a cause that has no repair', () => {
   });
 
   test('is not even that if it is advice', () => {
-    expect(started().report(missingConfig({ severity: 4, advisory: true })).run(200).pages).toEqual([]);
+    expect(
+      started()
+        .report(missingConfig({ severity: 4, advisory: true }))
+        .run(200).pages,
+    ).toEqual([]);
   });
 
   test('makes a SEV4 a SEV3 if it is a fault of the infrastructure', () => {

@@ -173,7 +173,10 @@ test('a member that was dead before the start, or vanished while the agent was d
   before.listed[0] = broker(1, { isHeard: false });
   meanwhile.restart().listed.shift();
   for (const harness of [before, meanwhile])
-    expect([(await harness.run(120)).incidents(), harness.acts]).toEqual([['member-down b1 open'], ['notify INC-0001']]);
+    expect([(await harness.run(120)).incidents(), harness.acts]).toEqual([
+      ['member-down b1 open'],
+      ['notify INC-0001'],
+    ]);
 });
 
 test('elastic members and short absences raise nothing', async () => {
