@@ -198,7 +198,7 @@ export interface Signal {
    * absent.
    */
   readonly flappedMs?: number;
-  /** For bad work whose severity has changed: when most of the work was first lost. */
+  /** For bad work that has changed its severity or has returned: when most of the work was first lost. */
   readonly outageSinceMs?: number;
   /** Null while the signal is raised. */
   readonly clearedAtMs: number | null;

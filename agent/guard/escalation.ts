@@ -52,8 +52,9 @@ export function dueEscalationLevel(
 function newestOutageAtMs({ incidents, signals }: Knowledge, id: IncidentId, nowMs: number): number {
   const outages = (incidents.get(id)?.signalIds ?? [])
     .flatMap((signalId) => signals.get(signalId) ?? [])
-    // A signal that comes and goes is of a fault that its reader knows.
-    .filter(({ kind, severity, flappedMs }) => kind === 'bad-work' && severity === 'critical' && !flappedMs)
+    .filter(({ kind, severity }) => kind === 'bad-work' && severity === 'critical')
+    // An outage that comes and goes keeps its first date, so its reader is not paged for each return.
+    .filter(({ flappedMs, outageSinceMs }) => !flappedMs || outageSinceMs !== undefined)
     .map(({ sinceMs, outageSinceMs = sinceMs }) => outageSinceMs);
   return Math.max(...outages.filter((sinceMs) => nowMs - sinceMs >= harmPagesAfterMs));
 }

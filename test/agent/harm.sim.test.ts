@@ -107,10 +107,14 @@ describe('an access log', () => {
     ['a burst', {}, 90],
     ['a small share', { of: 40 }, 180],
     ['client errors', { status: 404 }, 180],
-    ['probes', { path: '/readyz' }, 180],
     ['pushed lines', { from: 'otlp' }, 180],
   ])('pages nobody for %s', (_, log, seconds) => {
     expect(pagesOf(suffer(answers(log), seconds, { without: /./ }).run(60))).toEqual([]);
+  });
+
+  it('counts failing health checks as no harm, so they page only as a cause without a repair', () => {
+    const watched = suffer(answers({ path: '/readyz' }), 180, { without: /./ }).run(60);
+    expect(pagesOf(watched)).toMatchObject([{ severity: 3, code: 'PLAN_NONE' }]);
   });
 });
 
@@ -155,7 +159,7 @@ describe('an owner’s playbook that only pages', () => {
     const setup = { policy, playbooks: pageTemplates(), tamper: suspected(), approvesAfterMs: 600_000 };
     const watched = new WatchedStack(setup).run(240);
     expect(watched.records.findLast(({ type }) => type === 'verdict')).toMatchObject({ effect });
-    // If the playbook may not page, the rule does.
-    expect(pagesOf(watched).map(({ rule }) => rule === 'person.page')).toEqual([effect === 'auto']);
+    // If the playbook may not page, the rule does, and only its page has passed through the outbox.
+    expect(pagesOf(watched).map(({ pageId }) => pageId === undefined)).toEqual([effect === 'auto']);
   });
 });

@@ -3,7 +3,12 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 /** By signal id: when the signal last cleared and its total active time until then, including earlier episodes. */
 export type FlapEpisodes = Map<
   string,
-  { readonly clearedAtMs: number; readonly foundUntilMs: number; readonly totalMs: number }
+  {
+    readonly clearedAtMs: number;
+    readonly foundUntilMs: number;
+    readonly totalMs: number;
+    readonly outageSinceMs?: number;
+  }
 >;
 
 /** A signal that stays clear for this long has ended; one that returns sooner is flapping. */
@@ -22,15 +27,27 @@ export function accumulateFlappingTime(episodes: FlapEpisodes, changed: readonly
     const isReturn = before !== undefined && signal.sinceMs - before.clearedAtMs < forgottenAfterMs;
     // Subtract any overlap with the previous episode, because a detector may backdate the new start time.
     const flappedMs = isReturn ? before.totalMs - Math.max(0, before.foundUntilMs - signal.sinceMs) : 0;
+    const outage = outageOf(signal, isReturn ? before : undefined);
     if (signal.clearedAtMs !== null) {
       const foundUntilMs = signal.clearedAtMs - (debounceMs?.[1] ?? 0);
       const totalMs = Math.max(0, flappedMs) + Math.max(0, foundUntilMs - signal.sinceMs);
       episodes.delete(signal.id);
-      episodes.set(signal.id, { clearedAtMs: signal.clearedAtMs, foundUntilMs, totalMs });
+      episodes.set(signal.id, { clearedAtMs: signal.clearedAtMs, foundUntilMs, totalMs, ...outage });
       forgetOld(episodes, nowMs);
     }
-    return flappedMs > 0 ? { ...signal, flappedMs } : signal;
+    return isReturn ? { ...signal, ...(flappedMs > 0 && { flappedMs }), ...outage } : signal;
   });
+}
+
+/** The first outage of bad work, over all episodes. A small loss comes and goes, and may then return as an outage. */
+function outageOf(
+  { kind, severity, sinceMs, outageSinceMs }: Signal,
+  before?: { readonly clearedAtMs: number; readonly outageSinceMs?: number },
+): Pick<Signal, 'outageSinceMs'> {
+  if (kind !== 'bad-work') return {};
+  const own = outageSinceMs ?? (severity === 'critical' ? sinceMs : undefined);
+  const firstMs = before?.outageSinceMs ?? (own && Math.max(own, before?.clearedAtMs ?? own));
+  return firstMs === undefined ? {} : { outageSinceMs: firstMs };
 }
 
 /** How long a cleared signal's flapping history is kept. It is longer than any waiting time before an action. */
