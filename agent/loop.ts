@@ -25,7 +25,7 @@ import { noteReturn } from './execute/experiment/outcome.ts';
 import { clusterHealthOf } from './execute/judge/cluster-snapshot.ts';
 import { followUpUnansweredCalls } from './execute/late-responses.ts';
 import { endOvertakenAttempts } from './execute/overtaken-attempts.ts';
-import { pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
+import { incidentsOpenToPlaybookPages, pageAfterAction, pageOnCall, recordPage } from './execute/paging.ts';
 import { resumeExecutions } from './execute/resume.ts';
 import { unattendedNotices } from './execute/unattended-notice.ts';
 import { stopWithdrawnOrders } from './execute/withdrawn-orders.ts';
@@ -103,6 +103,8 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   log.note(...factsToKeep(agent, nowMs));
   yieldToOperators(agent, log, nowMs);
   const planning = agent.options.assumesEngine ? { ...agent, monitor: asIfManaged(agent.monitor) } : agent;
+  if (agent.options.playbooks.some(({ steps }) => steps.some(({ action }) => action === 'person.page')))
+    agent.planner.openToPages = incidentsOpenToPlaybookPages(agent, nowMs);
   makePlans(planning, log, nowMs, inputs);
   endOvertakenAttempts(agent, nowMs);
   runGuard(planning, log, nowMs);

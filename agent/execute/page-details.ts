@@ -2,9 +2,9 @@ import { fixStatements, objectStatement } from '../../model/conditions/condition
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { type Instance, type Inventory, isWorkProtectionVeto } from '../../model/inventory.ts';
-import { inLanguage, phrase } from '../../model/messages/language.ts';
-import { renderStatement } from '../../model/messages/render-statement.ts';
-import { type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { phrase } from '../../model/messages/language.ts';
+import { isStatement, type Statement, statement, templated, verbatimStatement } from '../../model/statement.ts';
+import { sum } from '../../model/statistics.ts';
 import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
 import { impactsMax } from '../knowledge/briefing/briefing.ts';
@@ -71,24 +71,25 @@ export function describeIncidentForPage(
   return withDetailsThatFit(lines, summary.moreEvidence.map(named), ofCause.map(named));
 }
 
-/** A phone shows about this many characters at once. */
-export const phoneScreenChars = 1_000;
-/** The commands that end a page take the rest. */
-const pageCharsMax = phoneScreenChars - 100;
+/** A phone shows about 1,000 characters at once. The commands that end a page take the rest. */
+const pageCharsMax = 900;
 
-/** The length in English, so that what the core journals does not depend on anybody's language. */
-const charsOf = (lines: readonly Statement[]): number =>
-  inLanguage('en', () => lines.map(renderStatement).join('\n').length);
+/** About how long a text is once it is rendered. The sentence of a code is not known here, and counts as a short one. */
+function charsOf(text: unknown): number {
+  if (Array.isArray(text)) return sum(text.map(charsOf));
+  if (!isStatement(text)) return typeof text === 'object' ? 0 : String(text).length;
+  const isLiteral = ['templated', 'quoted', 'about'].includes(text.code);
+  return (isLiteral ? 2 : 20) + charsOf(Object.values(text.values));
+}
 
 /** Leaves out the lesser evidence first, and then the older of the quoted log lines. The summary itself is never cut. */
 function withDetailsThatFit(summary: Statement[], evidence: Statement[], ofCause: Statement[]): Statement[] {
   const quotes = ofCause.filter(({ code }) => code === 'quoted');
   const expendable = [...evidence.toReversed(), ...quotes.slice(0, -1)];
-  const heading = templated(phrase('More evidence:'));
   let details = [...evidence, ...ofCause];
   for (const line of expendable)
-    if (charsOf([...summary, heading, ...details]) > pageCharsMax) details = details.filter((other) => other !== line);
-  return details.length === 0 ? summary : [...summary, heading, ...details];
+    if (charsOf([...summary, ...details]) > pageCharsMax) details = details.filter((other) => other !== line);
+  return details.length === 0 ? summary : [...summary, templated(phrase('More evidence:')), ...details];
 }
 
 /** The details of a cause, with the instance's last log lines. Those go only to operators, never to an LLM. */

@@ -87,6 +87,12 @@ export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inpu
   renewAlerts(agent, log, nowMs);
 }
 
+/** The open incidents about which a playbook of the owner's may page now. */
+export function incidentsOpenToPlaybookPages(agent: PagingRuleScope, nowMs: number): Set<IncidentId> {
+  const mayPage = (incident: Incident) => reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
+  return new Set(openIncidents(agent.knowledge).flatMap((incident) => (mayPage(incident) ? incident.id : [])));
+}
+
 /**
  * Journals a page that an engine, such as the simulator, delivered. Pages sent through the outbox are journalled by the
  * outbox.

@@ -261,7 +261,7 @@ function unreachableSourceNames(
  */
 export function causeOnsetMs(
   agent: Pick<AgentStateForGuard, 'knowledge'>,
-  { incidentId, cause }: Pick<Plan, 'incidentId' | 'cause'>,
+  { incidentId, cause }: Pick<Plan, 'incidentId'> & { readonly cause: Pick<Plan['cause'], 'kind' | 'entity'> },
   nowMs: number,
   onsetOf = (signal: Signal): number => signal.sinceMs,
 ) {

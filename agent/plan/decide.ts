@@ -2,7 +2,6 @@ import { isHighSeverity } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
 import { type Statement, statement } from '../../model/statement.ts';
-import { reasonToPage } from '../execute/paging-rule.ts';
 import { supersedeApproval } from '../guard/approvals.ts';
 import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
@@ -59,9 +58,7 @@ export function adopt(
   nowMs: number,
 ): void {
   const current = currentDecision(agent.knowledge, planning);
-  const incident = agent.knowledge.incidents.get(planning.incidentId)!;
-  const canPage =
-    all.some(isPageOnlyPlan) && reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
+  const canPage = agent.planner.openToPages?.has(planning.incidentId) === true;
   // The current plan stays until the engine's reason is in the journal. Without an alternative, it stays on the screen.
   const isFeasible = (plan: Plan) =>
     (plan === current?.plan && !current.verdict?.checks.some(isEngineRefusal)) || !engineRefusalOf(agent, plan, nowMs);

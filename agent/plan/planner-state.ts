@@ -103,6 +103,8 @@ export interface IncidentPlanning {
 
 /** In-memory state of the planner. */
 export interface Planner {
+  /** The incidents about which the paging rule lets a playbook page in this step. */
+  openToPages?: ReadonlySet<IncidentId>;
   readonly byIncident: Map<IncidentId, IncidentPlanning>;
   readonly repeats: Repeats;
   readonly awaitingTwin: Set<TwinRequest>;

@@ -1,4 +1,3 @@
-import { phoneScreenChars } from '../../agent/execute/page-details.ts';
 import { modelLineTemplates, quotedWords } from '../../agent/knowledge/briefing/model-lines.ts';
 import { withEditedNotes } from '../../agent/paging/edited-notes.ts';
 import type { NotificationMessage, Notifier } from '../../agent/ports.ts';
@@ -9,6 +8,8 @@ import { escapeForDisplay } from '../../model/text.ts';
 import type { Investigator } from '../../views/answers/investigator.ts';
 import { modelWordsIn, ownerReadAccess } from '../../views/investigation.ts';
 
+/** A phone shows about this many characters at once. */
+const phoneScreenChars = 1_000;
 /** With less, the model's cause or advice would say too little, so a crowded page rather grows longer. */
 const wordsCharsMin = 160;
 
