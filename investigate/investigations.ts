@@ -26,7 +26,7 @@ import {
   updateIncidentChart,
 } from '../views/reporting/annex.ts';
 import { Drafter } from './incidents/drafter.ts';
-import { type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
+import { anomalyConversation, type LlmInvestigator, zeroLlmUsage } from './llm-investigator.ts';
 import { mergeValidatedLlmReply } from './questions/check-reply.ts';
 import { finalAnswer, interimAnswer, rulesLackAnswer } from './questions/combine-answers.ts';
 import type { LiveQueries } from './questions/direct/query.ts';
@@ -128,7 +128,7 @@ export class Investigations implements Investigator {
   modelUsage(nowMs: number): DailyLlmUsage | null {
     const { consultant } = this.#options;
     const used = consultant && this.store.usedSince(nowMs - dayMs);
-    return used ? consultant.dailyUsage(used) : null;
+    return used ? consultant.dailyUsage(used, this.store.usedIn(anomalyConversation, nowMs - dayMs)) : null;
   }
 
   #track(answer: Promise<LanguageModelResponse>): Promise<LanguageModelResponse> {

@@ -42,6 +42,11 @@ const diagnosisTools: readonly ToolName[] = ['incidents', 'journal', 'similar'];
 
 export const zeroLlmUsage: LlmUsage = { steps: 0, tokens: 0, cost: 0, timeMs: 0 };
 
+/** Outsiders can cause anomalies, and must not use up what the faults of the day need. */
+const anomalyShare = 0.5;
+/** The name under which the questions about anomalies are stored and counted. */
+export const anomalyConversation = 'anomalies';
+
 /** The tokens of a long brief with its instructions, and of the reply. */
 const fullBrief = { inputTokens: 6_000, outputTokens: 800 };
 
@@ -88,12 +93,30 @@ export class LlmInvestigator {
     return Object.values(allowed).includes(0) ? 'BUDGET_DAY' : allowed;
   }
 
-  dailyUsage(used: LlmUsage): DailyLlmUsage {
+  /** What a question about an anomaly may use, after those of the last day have used `spent`. */
+  allowanceForAnomaly(spent: LlmUsage, wanted: LlmUsage): LlmUsage {
+    const { perDay } = this.access.ask;
+    const left = (what: keyof LlmUsage) =>
+      Math.max(0, Math.min(wanted[what], anomalyShare * perDay[what] - spent[what]));
+    const whole = (what: keyof LlmUsage) => Math.floor(left(what));
+    return { steps: whole('steps'), tokens: whole('tokens'), cost: left('cost'), timeMs: whole('timeMs') };
+  }
+
+  dailyUsage(used: LlmUsage, ofAnomalies: LlmUsage): DailyLlmUsage {
     const { perDay: limit, price } = this.access.ask;
     const needed = { ...totalLlmUsage([fullBrief], price), timeMs: 1 };
     const kinds = ['tokens', 'cost', 'steps', 'timeMs'] as const;
     const reached = kinds.find((what) => used[what] + needed[what] > limit[what]) ?? null;
-    return { model: this.access.model, used, limit, isPriced: isPriced(price), reached };
+    const left = this.allowanceForAnomaly(ofAnomalies, limit);
+    const anomalies = { tokens: ofAnomalies.tokens, isReached: kinds.some((what) => needed[what] > left[what]) };
+    return {
+      model: this.access.model,
+      used,
+      limit,
+      isPriced: isPriced(price),
+      reached,
+      ...(ofAnomalies.steps > 0 && { anomalies }),
+    };
   }
 
   /** The code of the budget that one request without tools could exceed; null if it fits. */

@@ -162,6 +162,22 @@ const table = {
     debounceMs: [0, 5_000],
     means: 'the steady output of a workload whose work is not counted has stopped',
   },
+  // The three doubts are raised only for a language model to judge, and trigger no action.
+  'suspect-probe': {
+    from: 'text',
+    debounceMs: [0, 0],
+    means: 'an accepted probe fails while counted work is good; raised only with `llm.plans`',
+  },
+  'new-errors': {
+    from: 'text',
+    debounceMs: [0, 15_000],
+    means: 'a workload has begun to log errors that it did not log before; raised only with `llm.plans`',
+  },
+  'differs-after-change': {
+    from: 'text',
+    debounceMs: [0, 0],
+    means: 'a change is followed by new log lines or by different inspections; raised only with `llm.plans`',
+  },
   'data-stale': { from: 'view', debounceMs: [0, 3_000], means: 'a source or an instance no longer reports' },
   'data-frozen': { from: 'view', means: 'samples are frozen at the same values' },
   'data-unit': { from: 'view', debounceMs: [0, 15_000], means: 'the unit of a metric has changed' },
@@ -173,6 +189,12 @@ const table = {
 export type SignalKind = keyof typeof table;
 export const signalTraits: Readonly<Record<SignalKind, SignalTraits>> = table;
 export const signalKinds = Object.keys(table) as readonly SignalKind[];
+
+const doubtKinds = ['suspect-probe', 'new-errors', 'differs-after-change'] as const satisfies readonly SignalKind[];
+export type DoubtKind = (typeof doubtKinds)[number];
+
+/** Whether a signal shows something unusual that the rules cannot call a fault, and that the language model is to judge. */
+export const isDoubt = ({ kind }: Pick<Signal, 'kind'>): boolean => (doubtKinds as readonly string[]).includes(kind);
 
 /**
  * Whether this kind of signal alone may trigger a playbook. Log text, missing telemetry and informational signals may

@@ -78,6 +78,19 @@ export class InvestigationStore<Transcript, Chart> {
     return Number(own?.sum ?? Infinity) + this.elsewhere[what];
   }
 
+  /** What this agent has used in one conversation, with or without what is only reserved. */
+  usedIn(conversation: string, fromMs: number, reserved?: 'with-reserved'): LlmUsage {
+    const [row] = this.#rows(
+      `SELECT total(steps) AS steps, total(tokens) AS tokens, total(cost) AS cost, total(timeMs) AS timeMs
+       FROM question WHERE atMs > ? AND conversation = ? AND number NOT IN (SELECT value FROM json_each(?))`,
+      fromMs,
+      conversation,
+      JSON.stringify(reserved ? [] : [...this.#running]),
+    );
+    const total = (what: keyof LlmUsage) => Number(row?.[what] ?? Infinity);
+    return { steps: total('steps'), tokens: total('tokens'), cost: total('cost'), timeMs: total('timeMs') };
+  }
+
   /** Unlike `spentSince`, it leaves out what is only reserved. Null if the file cannot be read. */
   usedSince(fromMs: number): LlmUsage | null {
     const [row] = this.#rows(

@@ -28,6 +28,7 @@ import { createPeerOutlierState, type PeerOutlierState } from './detectors/peers
 import type { ScaledGauges } from './detectors/scaled-gauges.ts';
 import type { ServiceFindings } from './detectors/services.ts';
 import { createSloState, type SloState } from './detectors/slo.ts';
+import { createDoubtState, type DoubtState } from './incidents/follow-doubts.ts';
 import { type IncidentRegistry, trackIncident } from './incidents/incident-registry.ts';
 import { createIncidentRegistry } from './incidents/incidents.ts';
 import { StageConditions } from './pipeline/stage-conditions.ts';
@@ -61,6 +62,7 @@ export interface AnalysisState {
   readonly counters: CounterFindings;
   readonly badWork: BadWorkState;
   readonly activity: ActivityState;
+  readonly doubts: DoubtState;
   changeChecks: ChangeChecks;
   readonly baselineDepths: QueueBaselineDepths;
   readonly joint: JointAnomalyState;
@@ -102,6 +104,7 @@ export function createAnalysis(own = new CustomModels()): AnalysisState {
     counters: new Map(),
     badWork: createBadWorkState(),
     activity: createActivityState(),
+    doubts: createDoubtState(),
     changeChecks: new ChangeChecks(),
     baselineDepths: new Map(),
     joint: createJointAnomalyState(),

@@ -26,6 +26,7 @@ import { type ExternalReportState, ingestExternalReports } from './external/inge
 import { recoveryInIncident } from './health/health.ts';
 import { signalsDismissedByFeedback } from './incidents/apply-feedback.ts';
 import { buildBaselineExclusions } from './incidents/exclusions.ts';
+import { followDoubts } from './incidents/follow-doubts.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { withoutMaintenanceSignals } from './incidents/maintenance.ts';
 import { diskModelCard } from './predict/failure/disk-model-card.ts';
@@ -51,6 +52,7 @@ interface AnalysisScope {
     readonly slos: readonly Slo[];
     /** The bundled disk failure model. */
     readonly diskModel?: FailureModel | undefined;
+    readonly advice?: { readonly plans?: boolean | undefined; readonly writesRepairs?: boolean | undefined } | null;
   };
 }
 
@@ -100,8 +102,17 @@ export function findIncidents(
   const { context, changeChecks } = agent.analysis;
   const checks = context && changeChecks.update(context, () => activeSignals(agent.analysis));
   if (checks !== null) log.requests.push({ type: 'keep-model', ...checks });
+  raiseDoubts(agent, log);
   correlate(agent, log, nowMs);
   recordIncidentContexts(agent, registry.joined, log, nowMs);
+}
+
+/** Only a model can judge a doubt, so without one none is raised. */
+function raiseDoubts({ analysis, knowledge, options: { advice } }: AnalysisScope, log: StepLog): void {
+  const { context, doubts, incidents: registry } = analysis;
+  if (!advice?.plans || context === null) return;
+  const readsInspections = advice.writesRepairs === true;
+  log.note(...followDoubts(doubts, { ...context, knowledge, registry, readsInspections }));
 }
 
 /**
@@ -115,7 +126,10 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
   const feedback = activeFeedback(agent.knowledge, nowMs);
   const { incidents, diagnoses } = updateIncidents(agent.analysis.incidents, {
     signals: withoutMaintenanceSignals(
-      [...flatMap(analyses, activeSignals), ...raisedSignals(agent.analysis.alertTracks)],
+      [
+        ...flatMap(analyses, activeSignals),
+        ...flatMap([agent.analysis.alertTracks, agent.analysis.doubts.tracks], raisedSignals),
+      ],
       agent.knowledge,
       agent.monitor.inventory,
       nowMs,

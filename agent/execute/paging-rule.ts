@@ -24,6 +24,7 @@ import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
+import { isHeldBackByModel } from '../plan/model/hold-back.ts';
 import { isModelReading, type Planner } from '../plan/planner-state.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
@@ -82,6 +83,7 @@ export function reasonToPage(
   if (!isIncidentStillUnhealthy(scope.knowledge, incident) || isBacklogDraining(scope, incident, nowMs)) return null;
   if (isMutedOrSilenced(scope.knowledge, incident.id, nowMs) || awaitsApprovedRepair(scope, incident, nowMs))
     return null;
+  if (isHeldBackByModel(scope, incident, nowMs)) return null;
   if (isAskedByPlaybook) {
     const isFirstPage = dueEscalationLevel(scope.knowledge, scope.guard.policy, incident, nowMs) === 1;
     return isFirstPage && isMinorAndLeftAlone(scope, incident, nowMs) ? 'playbook' : null;

@@ -13,6 +13,8 @@ export interface DatedAdvice extends ModelAdvice {
 
 /** How long a reply is followed before the model is asked again. Each reply that repeats the action lasts twice as long. */
 const lastsMs = { wait: minuteMs, other: hourMs };
+/** A harmless anomaly is looked at again more rarely, and each such reply lasts four times as long as the last. */
+const harmlessLastsMs = 2 * minuteMs;
 /** The time for that next request, during which the old reply still stands. */
 const renewalMs = minuteMs;
 
@@ -27,9 +29,11 @@ export function repliesOf({ drafts }: Knowledge, id: IncidentId): DatedAdvice[] 
 export const adviceOf = (knowledge: Knowledge, id: IncidentId): DatedAdvice | null =>
   repliesOf(knowledge, id).at(-1) ?? null;
 
-/** Whether the model has found that work is harmed, and no repair has succeeded since. */
+/** Whether the model has found that work is harmed, and no repair has succeeded since. A merge does not lose that finding. */
 export function isHarmByModel(knowledge: Knowledge, id: IncidentId): boolean {
-  const advice = adviceOf(knowledge, id);
+  const merged = knowledge.incidents.get(id)?.mergedIds ?? [];
+  const advice =
+    adviceOf(knowledge, id) ?? merged.map((other) => adviceOf(knowledge, other)).find((one) => one?.isHarmed);
   if (advice?.isHarmed !== true) return false;
   return !(knowledge.incidents.get(id)?.decisionIds ?? []).some((decisionId) => {
     const outcome = knowledge.decisions.get(decisionId)?.outcome;
@@ -43,6 +47,8 @@ export function adviceDueAtMs(knowledge: Knowledge, id: IncidentId): number | nu
   if (last?.draft?.advice === undefined) return null;
   const action = last.draft.advice.choices[0]?.action;
   const repeats = repliesOf(knowledge, id).filter(({ choices }) => choices[0]?.action === action).length - 1;
+  if (last.draft.advice.isAboutAnomaly && !last.draft.advice.isHarmed)
+    return last.atMs + harmlessLastsMs * 4 ** repeats;
   return last.atMs + (action === 'wait' ? lastsMs.wait : lastsMs.other) * 2 ** repeats;
 }
 

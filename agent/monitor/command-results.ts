@@ -38,3 +38,12 @@ export function coresOfProbesIn({ commands }: Results, instanceId: string, nowMs
   });
   return sum(cores);
 }
+
+/** Counters, ids and times differ between any two runs. */
+export const shapeOfLine = (line: string): string => line.replace(/\d+/g, '0').replace(/\s+/g, ' ');
+
+/** Whether two outputs differ in more than their numbers and the order of their lines. */
+export function hasOtherWords(a: readonly string[], b: readonly string[]): boolean {
+  const shapesOf = (lines: readonly string[]) => new Set(lines.filter((line) => line.trim() !== '').map(shapeOfLine));
+  return shapesOf(a).symmetricDifference(shapesOf(b)).size > 0;
+}

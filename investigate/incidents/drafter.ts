@@ -22,7 +22,7 @@ import type { QueryContext } from '../../views/query/query-context.ts';
 import type { ReadAccess } from '../../views/query/read-access.ts';
 import { totalLlmUsage } from '../llm/budget.ts';
 import type { LlmConversationFailure } from '../llm/turns.ts';
-import type { LlmInvestigator } from '../llm-investigator.ts';
+import { anomalyConversation, type LlmInvestigator } from '../llm-investigator.ts';
 import { parseQuestion } from '../questions/parse-question.ts';
 import { ruleBasedAnswer } from '../questions/rule-based-answer.ts';
 import { failingInstances } from './opening.ts';
@@ -112,11 +112,9 @@ export class Drafter {
     const failure = (code: string) => ({ ok: false, code, message: '', model: consultant.access.model }) as const;
     const budget = tools ? consultant.investigationBudget : consultant.access.ask.perQuestion;
     // The budget is checked and reserved in one step, so that concurrent requests cannot overspend it.
-    const allowed = consultant.allowance((what) => store.spentSince(atMs - dayMs, what), budget);
+    const allowed = this.#allowance(consultant, request, budget, atMs);
     if (typeof allowed === 'string') return failure(allowed);
-    if (!tools && consultant.whyUnaffordable(request, allowed) !== null)
-      return failure(consultant.whyUnaffordable(request, budget) ?? 'BUDGET_DAY');
-    const number = store.begin(`draft ${incident.id}`, atMs, allowed);
+    const number = store.begin(question.isAboutAnomaly ? anomalyConversation : `draft ${incident.id}`, atMs, allowed);
     if (number === null) return failure('BUDGET_NOT_KEPT');
 
     const { reply, steps, spent } = await (tools
@@ -146,6 +144,28 @@ export class Drafter {
     const isDaySpent =
       /^BUDGET_(TOKENS|COST)$/.test(reply.problem) && (allowed.tokens < budget.tokens || allowed.cost < budget.cost);
     return { ok: false, code: isDaySpent ? 'BUDGET_DAY' : reply.problem, message: transcriptId, ...usage };
+  }
+
+  /** What a request may use of its budget today, or the code of the limit that leaves no room for it. */
+  #allowance(
+    consultant: LlmInvestigator,
+    request: LanguageModelRequest & ModelRequest,
+    budget: LlmUsage,
+    atMs: number,
+  ): LlmUsage | string {
+    const { store } = this.#parts;
+    const { tools, isAboutAnomaly } = request.question;
+    const allowed = consultant.allowance((what) => store.spentSince(atMs - dayMs, what), budget);
+    if (typeof allowed === 'string') return allowed;
+    if (!tools && consultant.whyUnaffordable(request, allowed) !== null)
+      return consultant.whyUnaffordable(request, budget) ?? 'BUDGET_DAY';
+    if (!isAboutAnomaly) return allowed;
+    const left = consultant.allowanceForAnomaly(
+      store.usedIn(anomalyConversation, atMs - dayMs, 'with-reserved'),
+      allowed,
+    );
+    const isSpent = Object.values(left).includes(0) || consultant.whyUnaffordable(request, left) !== null;
+    return isSpent ? 'BUDGET_ANOMALIES' : left;
   }
 
   async #askOnce(consultant: LlmInvestigator, model: LanguageModel, request: LanguageModelRequest): Promise<Exchange> {

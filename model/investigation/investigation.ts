@@ -67,6 +67,8 @@ export interface DailyLlmUsage {
   readonly isPriced: boolean;
   /** The limit that leaves no room for another brief, so that the rules decide alone; null if there is room. */
   readonly reached: keyof LlmUsage | null;
+  /** The tokens of the questions about anomalies, and whether their half of the limit leaves no room for another brief. */
+  readonly anomalies?: { readonly tokens: number; readonly isReached: boolean };
 }
 
 /** The timing and token usage of one LLM request. */

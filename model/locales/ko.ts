@@ -21,6 +21,7 @@ import { daemonTexts } from './ko/daemon.ts';
 import { demoTexts } from './ko/demo.ts';
 import { directAnswersTexts } from './ko/direct-answers.ts';
 import { discoveryTexts } from './ko/discovery.ts';
+import { doubtTexts } from './ko/doubts.ts';
 import { draftedProfileTexts } from './ko/drafted-profiles.ts';
 import { earlierQuotes } from './ko/earlier-quotes.ts';
 import { awsEngineTexts } from './ko/engines/aws.ts';
@@ -214,6 +215,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...reviewTexts,
   ...routeTexts,
   ...commandRunTexts,
+  ...doubtTexts,
   ...commandsFileTexts,
   ...briefSettingTexts,
   ...keepTexts,

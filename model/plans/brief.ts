@@ -72,6 +72,8 @@ export interface ModelAdvice {
   readonly ruledOut: readonly MenuChoice[];
   /** The model has named a risk, so a person must decide. Without a chosen action, it is a risk of any repair. */
   readonly namesRisk?: true;
+  /** The question was about an anomaly, which no count and no engine showed to be a fault. */
+  readonly isAboutAnomaly?: true;
 }
 
 /** Whether a reply sees no harm and waits, as it does once a fault has passed. */
@@ -93,6 +95,8 @@ export interface BriefQuestion {
   readonly subjects: readonly EntityRef[];
   /** A failure is forecast, so the model may choose an action although no work is harmed yet. */
   readonly isPredicted: boolean;
+  /** Outsiders can cause an anomaly, so questions about one may use only half of the daily limit. */
+  readonly isAboutAnomaly?: true;
   /** The brief quotes settings and inspections, which not every reader may see. */
   readonly inspects: boolean;
   /** The kinds of step that the reply may hold; absent if it may only choose. */

@@ -4,8 +4,10 @@ import { briefOf } from '../../agent/plan/brief/brief.ts';
 import { type Commands, commandsSchema, noCommands } from '../../config/commands/schema.ts';
 import { CommandRunner, commandSource } from '../../daemon/commands/command-runner.ts';
 import type { ReadingResult } from '../../daemon/commands/run-reading.ts';
+import type { RecordedChange } from '../../model/changes/recorded-change.ts';
 import { commandProblems, commandRows } from '../../views/command-results.ts';
 import { startWithModel } from '../agent/plan/model/fixture.ts';
+import { recordedChange } from '../agent/recorded-change.ts';
 import { Night, presetPolicy } from '../fixtures/task-stack/night.ts';
 import type { StackSetup } from '../fixtures/task-stack/watch.ts';
 import { commandsSetup } from '../night/commands.ts';
@@ -165,6 +167,66 @@ describe('a probe', () => {
     expect(night.incidents.at(-1)).toBe('open');
     expect([night.watched.actions.length, Math.min(1, night.pages.length)]).toEqual([0, pages]);
   });
+
+  function withModel(harmed: boolean, options = {}) {
+    let night!: Commanded;
+    const { requests } = startWithModel([{ harmed, choices: [] }], {}, options, (all) => {
+      night = new Commanded(all);
+      return night.watched;
+    });
+    return { night, requests };
+  }
+
+  test('that is suspect pages if the model finds harm, and its incident lasts until it passes', async () => {
+    const { night, requests } = withModel(true);
+    await night.run(200);
+    night.probe = () => failed;
+    expect((await night.run(120)).pages).not.toEqual([]);
+    expect(night.agent.monitor.commands.get('job')?.suspicion).toBe('work-is-good');
+    expect(requests[0]?.user).toContain('FAILS while the counted work is good');
+    expect((await night.run(300)).incidents.at(-1)).toBe('open');
+    night.probe = () => passed;
+    expect((await night.run(90)).incidents).not.toContain('open');
+    expect(night.watched.actions).toEqual([]);
+  });
+
+  test('that is suspect is left alone after the model has twice found no harm', async () => {
+    const { night, requests } = withModel(false);
+    await night.run(200);
+    night.probe = () => failed;
+    await night.run(800);
+    expect([night.pages, night.incidents.at(-1), requests.length]).toEqual([[], 'recovered', 2]);
+  });
+
+  test.each([
+    [['NODE STATE', 'c1 drained'], true, 1],
+    [['NODE STATE', 'c2 idle'], true, 0],
+    [['NODE STATE', 'c1 drained'], false, 0],
+  ])(
+    'that passes does not hide a change after which an inspection prints %j (may be sent: %s)',
+    async (nodes, writesRepairs, count) => {
+      const recordedChanges: RecordedChange[] = [];
+      let night!: Commanded;
+      const { requests } = startWithModel([{ harmed: false, choices: [] }], {}, { writesRepairs }, (all) => {
+        night = new Commanded({
+          ...all,
+          tamper: (source, sent) =>
+            sent.map((seen) =>
+              source === 'docker' && seen.kind === 'inventory'
+                ? { ...seen, part: { ...seen.part, recordedChanges: [...recordedChanges] } }
+                : seen,
+            ),
+        });
+        return night.watched;
+      });
+      await night.run(200);
+      night.watched.stack.deploy('tax', 'v2', 1_000);
+      recordedChanges.push(recordedChange('tax', { atMs: night.watched.kernel.nowMs() }));
+      night.nodes = nodes;
+      await night.run(400);
+      expect(requests.map(({ user }) => user.includes('CHANGED'))).toEqual(Array(count).fill(true));
+    },
+  );
 
   test('of jobs is harm although requests are answered, and confirms the undo of another workload', async () => {
     const night = new Commanded({

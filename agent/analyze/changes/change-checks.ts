@@ -52,7 +52,7 @@ export class ChangeChecks {
 }
 
 /** A workload's own change takes effect at once. A setting that it reads may do so only when it next starts. */
-const effectTimeOf = ({ entity, atMs, loads }: RecordedChange): number =>
+export const effectTimeOf = ({ entity, atMs, loads }: RecordedChange): number =>
   entity.kind === 'workload' ? atMs : Math.max(atMs, ...loads.map((load) => load.atMs));
 
 /** Checks are only shown, so damaged ones are dropped. */

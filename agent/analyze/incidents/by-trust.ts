@@ -47,6 +47,7 @@ const tierOfGroup = ({ signals }: SignalGroup): number =>
 export const isOfSameTier = (incident: Incident, group: SignalGroup): boolean =>
   tierOfIncident(incident) === tierOfGroup(group);
 export const isMeasuredGroup = (group: SignalGroup): boolean => tierOfGroup(group) === tiers.measured;
+export const isMeasuredIncident = (incident: Incident): boolean => tierOfIncident(incident) === tiers.measured;
 export const isAlertGroup = (group: SignalGroup): boolean => tierOfGroup(group) === tiers.alert;
 
 /** Returns the topology in which to judge these signals. Engine-reported ones alone need no entity of a server. */

@@ -1,5 +1,5 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
-import { harmLastsMs, type Signal } from '../../../model/signal.ts';
+import { harmLastsMs, isDoubt, type Signal } from '../../../model/signal.ts';
 import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
@@ -34,12 +34,13 @@ export function harmSinceMsOf(
   signals: readonly Signal[],
   isHarmByModel: boolean,
 ): number | null {
-  const faults = signals.filter(isPresentFault);
+  const symptoms = signals.filter(isPresentFault);
+  const faults = symptoms.filter((signal) => !isDoubt(signal));
   const shown = signals.filter(showsHarm);
   const observedSinceMs = Math.min(
     badWorkSinceMs(scope, faults),
     outageSinceMs(scope, faults),
-    onsetMsOf(isHarmByModel ? faults : []),
+    onsetMsOf(isHarmByModel ? symptoms : []),
     onsetMsOf(shown.filter((signal) => isAlertSymptom(signal) || !isContradicted(scope, signal))),
   );
   // What began before the agent was watching counts from then, so that it has time to start what has crashed.
@@ -53,12 +54,17 @@ export function harmSinceMsOf(
   return Number.isFinite(sinceMs) ? sinceMs : null;
 }
 
+/** Whether an SLI, or a needed workload without a ready replica, shows that the faults behind these signals harm work. */
+export function isCountedHarm(scope: ServiceScope, signals: readonly Signal[]): boolean {
+  return Number.isFinite(Math.min(badWorkSinceMs(scope, signals), outageSinceMs(scope, signals)));
+}
+
 /** Conditions and levels are marked as harm after `harmLastsMs` of it, which may have begun before they were raised. */
 const reportedSinceMs = ({ kind, sinceMs, atMs }: Signal): number =>
   kind === 'condition' || kind === 'level-high' ? Math.min(sinceMs, atMs - harmLastsMs) : sinceMs;
 
 /** A forecast, advice or a gap in telemetry harms no work yet. An error in a log may be all that shows a fault. */
-function isPresentFault(signal: Signal): boolean {
+export function isPresentFault(signal: Signal): boolean {
   const { kind, condition } = signal;
   const isForecast = kind === 'trend-to-limit' || kind === 'slo-at-risk' || condition?.dueAtMs !== undefined;
   return (

@@ -3,13 +3,14 @@ import { diagnosisConditions } from '../../../model/conditions/condition-lines.t
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
 import { type Diagnosis, type Incident, isHighSeverity } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { isDoubt, type Signal, type SignalKind } from '../../../model/signal.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { continuesLoss, isLossIncident } from '../pipeline/losses.ts';
 import { isLeftOfSymptoms, setSymptomsAside, withCauseAsTitle } from '../pipeline/stage-incidents.ts';
+import type { ServiceScope } from '../services/readings.ts';
 import { describesRepair } from '../services/repair-aftermath.ts';
 import { isEngineSignal } from '../signals/trust.ts';
 import { isOnlyAftermath, setEndedSignalsAside } from './aftermath.ts';
@@ -43,6 +44,7 @@ import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './joi
 import { splitBySubject } from './keep-subjects.ts';
 import { isOutageOfWork } from './lost-work.ts';
 import { outdatedSignalFilter } from './outdated-signals.ts';
+import { holdsOnlyDoubts, overtakenDoubts, placeDoubts } from './place-doubts.ts';
 import {
   type IncidentRecoveryInput,
   markMerged,
@@ -99,7 +101,8 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const isOutdated = outdatedSignalFilter(scope);
   const isAccepted = (signal: Signal) => input.isAccepted?.(signal) === true || isOutdated(signal);
   const unaccepted = input.signals.filter((signal) => !isAccepted(signal));
-  const groups = groupSignalsByTrust(unaccepted, topologyFor, input.monitor)
+  const found = unaccepted.filter((signal) => !isDoubt(signal));
+  const groups = groupSignalsByTrust(found, topologyFor, input.monitor)
     .flatMap(splitAlerts)
     .flatMap((group) => splitBySubject(registry, group, input.nowMs));
   for (const group of groups) {
@@ -134,6 +137,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     setSymptomsAside(one, group, input.nowMs);
     one.incident = refreshIncident(one, group, { topology, groups, ...input });
   }
+  over.push(...correlateDoubts(registry, scope, unaccepted, input.excused, number));
   over.push(...resolveRecoveredIncidents(registry, { ...input, isAccepted }));
   const diagnoses = diagnoseOpen(registry, input, topologyFor);
   for (const [first, ...others] of incidentsWithSameCause(registry))
@@ -153,10 +157,28 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   return { incidents: [...changed, ...over], diagnoses };
 }
 
+/** Gives each doubt an incident, and returns those that were merged into a fault's. */
+function correlateDoubts(
+  registry: IncidentRegistry,
+  scope: ServiceScope,
+  raised: readonly Signal[],
+  excused: IncidentInput['excused'],
+  nextNumber: number,
+): Incident[] {
+  let number = nextNumber;
+  const unexcused = raised.filter(({ id }) => !excused?.has(id));
+  placeDoubts(registry, scope, unexcused, (doubt) =>
+    openIncident(registry, { anchor: doubt.entity, signals: [doubt] }, scope.nowMs, number++),
+  );
+  return overtakenDoubts(registry, scope).map(({ doubtful, fault }) =>
+    mergeInto(registry, fault, doubtful, scope.nowMs),
+  );
+}
+
 /** Lost telemetry is left out: it says nothing of what an alert on the same entity reports. */
 function openFaultsOf({ cases }: IncidentRegistry): TrackedIncident[] {
   return [...cases.values()].filter(
-    ({ incident, signals }) => incident.trust !== undefined || !isOnlyLostTelemetry(signals.values()),
+    (one) => !holdsOnlyDoubts(one) && (one.incident.trust !== undefined || !isOnlyLostTelemetry(one.signals.values())),
   );
 }
 
@@ -257,7 +279,11 @@ function refreshIncident(
   const observed = topologyOf(monitor.observedInventory ?? topology.inventory);
   const losesWork = !isHighSeverity(old) && isOutageOfWork({ monitor, topology: observed, nowMs }, group.signals);
   const severity = Math.min(old.severity, signalSeverity, losesWork ? 2 : 4) as Incident['severity'];
-  const { entity, title } = subjectOf(one, group, groups);
+  // What the rules have found says more than the doubt that opened the incident.
+  const wasDoubt = old.title.code === 'trouble' && isDoubt({ kind: old.title.values.kind as SignalKind });
+  const { entity, title } = wasDoubt
+    ? { entity: group.anchor, title: titleOf(group.anchor, group) }
+    : subjectOf(one, group, groups);
   const same =
     severity === old.severity &&
     signalSeverity === (old.signalSeverity ?? severity) &&
@@ -312,11 +338,12 @@ function diagnoseOpen(registry: IncidentRegistry, input: IncidentInput, topology
     one.diagnosedAtMs = input.nowMs;
     const topology = topologyFor([...one.signals.values()]);
     setEndedSignalsAside(one, input, topology);
-    const own = [...one.signals.values()].filter((signal) => !one.supersededSignalIds.has(signal.id));
+    const current = [...one.signals.values()].filter((signal) => !one.supersededSignalIds.has(signal.id));
+    const own = current.every(isDoubt) ? current : current.filter((signal) => !isDoubt(signal));
     const context = {
       incident: one.incident,
       own,
-      all: signalsTrustedFor(one.incident, input.signals),
+      all: signalsTrustedFor(one.incident, input.signals).filter((signal) => !isDoubt(signal) || own.includes(signal)),
       monitor: input.monitor,
       topology,
       nowMs: input.nowMs,

@@ -1,5 +1,6 @@
 import { entityKey } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { servicesBehind } from '../services/service-graph.ts';
@@ -21,6 +22,8 @@ const durationMetrics: readonly (string | null)[] = ['call.duration', 'work.dura
 /** Whether a signal rests on an average or on a tail of the log, which go on showing a fault after it has ended. */
 function trailsItsFault(signal: Signal): boolean {
   const { kind, metric, condition } = signal;
+  // Good totals say nothing of one route, or of the kind of work that a suspect probe does.
+  if (isRouteSignal(signal) || kind === 'suspect-probe') return false;
   if (isPushed(signal) || kind === 'alert' || condition?.security !== undefined) return false;
   if (kind === 'counter-started' || condition?.type === 'errors-logged' || isTextSignal(signal)) return true;
   return errorMetrics.includes(metric) || (kind === 'level-high' && durationMetrics.includes(metric));

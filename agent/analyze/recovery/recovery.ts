@@ -28,6 +28,8 @@ const historyBasedKinds: ReadonlySet<Signal['kind']> = new Set([
   'trend-to-limit',
   'log-new',
   'activity-stopped',
+  'suspect-probe',
+  'new-errors',
   'alert',
   'condition',
 ]);

@@ -1,5 +1,5 @@
 import type { CommandObservation } from '../../../model/observation.ts';
-import type { CommandResults } from '../../monitor/command-results.ts';
+import { type CommandResults, shapeOfLine } from '../../monitor/command-results.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { ago } from './figures.ts';
 import type { BriefScope, Fact } from './scope.ts';
@@ -59,10 +59,16 @@ function piecesOf(scope: BriefScope, lines: readonly string[], charsMax = output
   return pieces;
 }
 
+const suspectProbeStates = {
+  missing: 'fails, but is suspect and shows no harm',
+  'work-is-good':
+    'FAILS while the counted work is good: either the probe is broken, or it tests work that the counts hide',
+} as const;
+
 function describeProbe(scope: BriefScope, { last, suspicion }: CommandResults, withheld?: string): string[] {
   if (last.result === 'passed') return [];
   const state = suspicion
-    ? 'fails, but is suspect and shows no harm'
+    ? suspectProbeStates[suspicion]
     : last.result === 'unknown'
       ? 'could not be started'
       : 'FAILS; it is only sent from there, and the fault may be anywhere';
@@ -83,15 +89,15 @@ function describeGauge(scope: BriefScope, { last: run, readings: [first] }: Comm
 const outputOf = ({ lines, problem }: CommandObservation): string[] =>
   [...(problem === undefined ? [] : [`(${problem})`]), ...lines].filter((line) => line.trim() !== '');
 
-/** Counters, ids and times differ between any two runs. */
-const shapeOf = (line: string): string => line.replace(/\d+/g, '0').replace(/\s+/g, ' ');
-
 /** The lines that the other output lacks, with those first that differ in more than their numbers. */
 function linesOnlyIn(lines: readonly string[], others: readonly string[]) {
-  const shapes = new Set(others.map(shapeOf));
+  const shapes = new Set(others.map(shapeOfLine));
   const own = lines.filter((line) => !others.includes(line));
-  const reworded = own.filter((line) => !shapes.has(shapeOf(line)));
-  return { lines: [...reworded, ...own.filter((line) => shapes.has(shapeOf(line)))], isReworded: reworded.length > 0 };
+  const reworded = own.filter((line) => !shapes.has(shapeOfLine(line)));
+  return {
+    lines: [...reworded, ...own.filter((line) => shapes.has(shapeOfLine(line)))],
+    isReworded: reworded.length > 0,
+  };
 }
 
 /** `change` is 2 if words have changed, 1 if only numbers have or if nothing is there to compare with, and otherwise 0. */

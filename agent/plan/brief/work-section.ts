@@ -77,10 +77,15 @@ function sliFacts(scope: BriefScope): string[] {
     const [good, bad] = (['good', 'bad'] as const).map((kind) =>
       runs ? runs[kind] : shift({ before: before[kind], now: now[kind] }, '/s'),
     );
+    const status = sli.route ? ` with status ${sli.route.status}` : '';
     const verdict =
-      state === 'bad' ? `BAD (${reason}), began ${ago(scope, sinceMs)}` : reason ? `${state} (${reason})` : state;
+      state === 'bad'
+        ? `BAD (${reason})${status}, began ${ago(scope, sinceMs)}`
+        : reason
+          ? `${state} (${reason})`
+          : state;
     const limit = sli.cannotConfirm ? '; it cannot show every failure' : '';
-    return `${sli.workloadId} ${sli.unit} (${scope.quote(sli.name, 70)}): ${verdict}; good ${good}, failed ${bad}${limit}`;
+    return `${sli.workloadId} ${sli.unit} (${scope.quote(sli.name, 120)}): ${verdict}; good ${good}, failed ${bad}${limit}`;
   });
 }
 

@@ -3,6 +3,7 @@ import type { BriefQuestion, MenuChoice } from '../../../model/plans/brief.ts';
 import { findsNothingToDo } from '../../../model/plans/brief.ts';
 import { statement } from '../../../model/statement.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { isHarmByModel } from '../../knowledge/model-advice.ts';
 import type { LanguageModelRequest } from '../../ports.ts';
 import { briefFormsOf } from '../brief/brief.ts';
 import { correctionOf, earlierStepsOf } from '../brief/earlier-steps.ts';
@@ -25,22 +26,26 @@ import { readerOfTeams, teamsOfIncident } from './team-reader.ts';
 
 /**
  * The one request to the model about an incident, and how its reply is read. Null until there is a diagnosis.
- * @param isRequested whether an operator has run `plan draft`
+ * @param occasion `requested` if an operator has run `plan draft`
  */
 export function briefForm(
   agent: AgentStateForPlanner,
   context: ProposalContext,
-  isRequested: boolean,
+  occasion: 'requested' | 'fault' | 'anomaly',
 ): DraftForm | null {
-  const { advice: options } = agent.options;
-  if (options === null || context.signals.length === 0) return null;
-  const offered = offeredStepsOf(context, options, isRequested || options.draft === 'auto');
+  const { advice: configured } = agent.options;
+  if (configured === null || context.signals.length === 0) return null;
+  // Reading with tools costs many briefs, so a minor anomaly gets them only once it has been found to be harm.
+  const isBriefOnly =
+    occasion === 'anomaly' && context.incident.severity === 4 && !isHarmByModel(agent.knowledge, context.incident.id);
+  const options = isBriefOnly ? { ...configured, investigate: false } : configured;
+  const offered = offeredStepsOf(context, options, occasion === 'requested' || options.draft === 'auto');
   const asked = context.explainsOnly
     ? explanationRequest(context, options, offered)
     : briefRequest(agent, context, options, offered);
   if (asked === null) return null;
-  const { question } = asked;
-  const request = { ...asked, timeoutMs: timeoutMsOf(options, question) };
+  const question: BriefQuestion = { ...asked.question, ...(occasion === 'anomaly' && { isAboutAnomaly: true }) };
+  const request = { ...asked, question, timeoutMs: timeoutMsOf(options, question) };
   // Without `llm.plans` the planner follows no advice, so the first choice is proposed like steps.
   const isFollowed = options.plans === true && !context.explainsOnly;
   const menuStepOf = (choice: MenuChoice): MenuStep => ({

@@ -3,11 +3,12 @@ import { lookSource } from '../../../model/investigation/look.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { isDoubt, type Signal } from '../../../model/signal.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
 import { servicesBehind } from '../../analyze/services/service-graph.ts';
 import { showsFault, showsHarm } from '../../analyze/signals/meaning.ts';
 import type { Decision } from '../../knowledge/knowledge-types.ts';
+import { isHarmByModel } from '../../knowledge/model-advice.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { topologyOf } from '../../monitor/topology.ts';
 import { writtenDecisionsOf } from '../brief/earlier-steps.ts';
@@ -19,6 +20,9 @@ export interface BriefedFact {
   readonly kind: 'result' | 'change' | 'finding' | 'symptom';
   readonly key: string;
 }
+
+/** Harm that the model has found from a brief alone is worth a request with the tools. Any such request holds this fact. */
+export const harmWithoutTools: BriefedFact = { kind: 'symptom', key: 'harm found without tools' };
 
 export const isPredicted = (signals: readonly Signal[]): boolean =>
   signals.some(
@@ -52,7 +56,8 @@ export function briefedFactsOf(agent: AgentStateForPlanner, incidents: readonly 
         ? { kind: 'finding', key: `${signal.condition.type} ${place}` }
         : { kind: 'symptom', key: `${stageOf(signal)} ${place}` };
     });
-  return [...results, ...changes, ...symptoms];
+  const isUnread = agent.options.advice?.investigate && incidents.some(({ id }) => isHarmByModel(knowledge, id));
+  return [...results, ...changes, ...symptoms, ...(isUnread ? [harmWithoutTools] : [])];
 }
 
 /** Written steps also have one if a person has rejected them, or if they ended before any could run. */
@@ -65,6 +70,7 @@ function hasResult({ plan, actions, outcome, approval }: Decision): boolean {
 function stageOf(signal: Signal): string {
   const { condition } = signal;
   if (showsHarm(signal)) return 'harm';
+  if (isDoubt(signal)) return signal.id;
   if (isPredicted([signal])) return 'forecast';
   return condition !== undefined && showsFault(signal) ? `condition ${condition.type}` : 'symptom';
 }

@@ -105,7 +105,7 @@ export interface BriefReply {
 /** Reads the model's reply to a brief. Its words only select among the entries and names that it was given. */
 export function readBriefReply(
   text: string,
-  question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted' | 'stepKinds'>,
+  question: Pick<BriefQuestion, 'menu' | 'subjects' | 'isPredicted' | 'isAboutAnomaly' | 'stepKinds'>,
   read?: DraftSubjects,
 ): BriefReply | { readonly error: string } {
   const value = text.length > replyCharsMax ? undefined : extractJsonFromLlmReply(text);
@@ -145,7 +145,13 @@ export function readBriefReply(
   const culprit = entityNamed(parsed.data.culprit ?? '', [...question.subjects, ...(read?.entities ?? [])]);
   const changeId = read?.changeIds.find((id) => id === parsed.data.change);
   return {
-    advice: { isHarmed: harmed, choices, ruledOut: entriesOf(harmfulIds), ...(risk !== '' && { namesRisk: true }) },
+    advice: {
+      isHarmed: harmed,
+      choices,
+      ruledOut: entriesOf(harmfulIds),
+      ...(risk !== '' && { namesRisk: true }),
+      ...(question.isAboutAnomaly && { isAboutAnomaly: true }),
+    },
     fallback: choicesOf(listedIds.slice(stepsAt)),
     steps,
     mayLose,

@@ -23,8 +23,9 @@ import { openModelProposalOf } from '../proposals/state.ts';
 import { situationOf } from '../situation.ts';
 import { evidenceKindOf } from '../sources/evidence.ts';
 import { offersOfRules } from '../sources/source-table.ts';
+import { isAnomaly, isWorthAsking, raisedSignalsOf } from './anomalies.ts';
 import { briefForm } from './brief-form.ts';
-import { type BriefedFact, briefedFactsOf, isPredicted } from './news.ts';
+import { type BriefedFact, briefedFactsOf, harmWithoutTools, isPredicted } from './news.ts';
 import { planTimeoutMsOf } from './options.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
@@ -40,7 +41,7 @@ const minorAlertAgeMsMin = 2 * minuteMs;
 /**
  * The one trigger, which decides when the model is asked although nobody has asked for it. With `llm.plans`, it is asked
  * when an application has an incident, and its brief holds a new change, symptom or result. Of several incidents of one
- * application, one is asked about for all.
+ * application, one is asked about for all. Whatever is unusual has an incident, if only a SEV4, and so comes here too.
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   if (!agent.options.advice?.plans) return;
@@ -86,7 +87,7 @@ export function askModelNow(
     const why = statement('draft-in-progress', { incident: busyWith });
     return proposalRefusal('DRAFT_IN_PROGRESS', why, statement('try-again-shortly'));
   }
-  const form = briefForm(agent, context, true);
+  const form = briefForm(agent, context, 'requested');
   if (form === null)
     return proposalRefusal('DRAFT_NO_MOVES', statement('draft-no-moves', { incident: incident.id }), hint);
   if (options.plans) {
@@ -94,13 +95,13 @@ export function askModelNow(
     const { turns } = incidentPlanningOf(agent.planner, incident.id);
     turns.current = { sendAtMs: nowMs, endsAtMs: nowMs + planTimeoutMsOf(options), holdsRules: true, isSent: true };
     turns.sentAtMs = [...turns.sentAtMs, nowMs];
-    for (const { key } of briefedFactsOf(agent, [incident])) turns.briefed.add(key);
+    for (const { key } of [...briefedFactsOf(agent, [incident]), harmWithoutTools]) turns.briefed.add(key);
   }
   startDraft(agent, log, { incidentId: incident.id, form, requester }, nowMs);
   return null;
 }
 
-/** Faults are grouped by application, and any other incident stands alone. Null if the model is not needed for it. */
+/** Faults are grouped by application, and so are minor anomalies. Any other incident stands alone. Null if the model is not needed for it. */
 function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number): string | null {
   if (incident.pendingRecovery || whyClosedToProposals(agent, incident.id, nowMs) !== null) return null;
   if (faultOf(agent, incident, nowMs) !== null) return `application ${applicationOfIncident(agent.monitor, incident)}`;
@@ -110,10 +111,23 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan) && !isReadingPlan(plan));
   if (wasRepaired) return null;
   if (scope === null) return isUnexplainedAlert(agent, incident, nowMs) ? incident.id : null;
-  // Even a SEV4 needs the model if output has stopped, which the rules cannot judge, or if they would offer an undo first.
-  const hasStopped = scope.signals.some(({ kind }) => kind === 'activity-stopped');
+  if (incident.severity === 4 && isAboutAnomaly(agent, incident))
+    return `anomaly ${applicationOfIncident(agent.monitor, incident)}`;
+  // Any other SEV4 needs the model only if the rules would offer an undo.
   const isBlamed = likelyChangesOf(agent.knowledge, incident.id).length > 0;
-  return incident.severity < 4 || isPredicted(scope.signals) || hasStopped || isBlamed ? incident.id : null;
+  return incident.severity < 4 || isPredicted(scope.signals) || isBlamed ? incident.id : null;
+}
+
+function isAboutAnomaly({ analysis: { context }, knowledge }: AgentStateForPlanner, incident: Incident): boolean {
+  return context !== null && isAnomaly(context, incident, raisedSignalsOf(knowledge, incident));
+}
+
+/** Whether the model is spared a question, because it is about an anomaly that has shown no harm and is not worth its cost. */
+function isSpared(agent: AgentStateForPlanner, incident: Incident): boolean {
+  const { knowledge, analysis } = agent;
+  const isHarm = analysis.incidents.cases.get(incident.id)?.harmSinceMs != null;
+  if (isHarm || analysis.context === null || !isAboutAnomaly(agent, incident)) return false;
+  return !isWorthAsking(analysis.context, knowledge, incident, raisedSignalsOf(knowledge, incident));
 }
 
 /** Whether an incident rests on an owner's alert, and no engine reports anything from which a brief could be written. */
@@ -151,7 +165,7 @@ function advanceTurn(
   if (turns.current !== null && (hasReplied || nowMs >= turns.current.endsAtMs)) turns.current = null;
   if (turns.current?.isSent || isBusy) return;
   const news = newsAmong(agent, incident, facts, nowMs);
-  if (news === null) {
+  if (news === null || (news !== 'result' && isSpared(agent, incident))) {
     turns.current = null;
     return;
   }
@@ -162,11 +176,13 @@ function advanceTurn(
   turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
   if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
   const context = investigationContext(agent, incident.id, nowMs);
-  const form = isProposalRefusal(context) ? null : briefForm(agent, context, false);
+  const occasion = isAboutAnomaly(agent, incident) ? 'anomaly' : 'fault';
+  const form = isProposalRefusal(context) ? null : briefForm(agent, context, occasion);
   if (form === null) return;
   turns.current.isSent = true;
   turns.sentAtMs = [...turns.sentAtMs, nowMs];
   for (const { key } of facts) turns.briefed.add(key);
+  if (form.request.question?.tools) turns.briefed.add(harmWithoutTools.key);
   startDraft(agent, log, { incidentId: incident.id, form, requester: null }, nowMs);
 }
 

@@ -13,7 +13,7 @@ const atOnceMax = 2;
 const retries = [
   { codes: /^(HTTP_(408|429|5\d\d)|NO_ANSWER|BREAKER_OPEN|CANCELLED|BUDGET_NOT_KEPT)$/, firstMs: 20_000, max: 8 },
   // It costs nothing, and passes within a day.
-  { codes: /^BUDGET_DAY$/, firstMs: minuteMs, max: 30 },
+  { codes: /^BUDGET_(DAY|ANOMALIES)$/, firstMs: minuteMs, max: 30 },
   // Each costs a whole budget.
   { codes: /^(TIMEOUT|BUDGET_TIME)$/, firstMs: minuteMs, max: 2 },
 ];

@@ -49,5 +49,5 @@ export function requestForFalseAlarm(agent: AgentState, nowMs: number): Language
   const planner = { ...agent.planner, byIncident: new Map() };
   const state = { ...agent, knowledge: alarmed, planner };
   const context = investigationContext(state, incident.id, nowMs);
-  return isProposalRefusal(context) ? null : (briefForm(state, context, false)?.request ?? null);
+  return isProposalRefusal(context) ? null : (briefForm(state, context, 'fault')?.request ?? null);
 }

@@ -28,7 +28,7 @@ export const planMessages = {
   // Results of an LLM request.
   'preferred-plan-stalled': () => t`the plan that the model preferred did not start in time; falling back to the rules`,
   'adviser-failed': ({ status, detail }: { status: string; detail: string }) =>
-    `${status}: ${status === 'BUDGET_DAY' ? t`the model's daily limit is reached, so the rules decide alone` : detail}`,
+    `${status}: ${status === 'BUDGET_DAY' ? t`the model's daily limit is reached, so the rules decide alone` : status === 'BUDGET_ANOMALIES' ? t`anomalies have used half of the model’s daily limit` : detail}`,
   'adviser-over-incident': ({ tokens, max }: { tokens: number; max: number }) =>
     t`${tokens} of ${max} tokens per incident`,
   'adviser-over-day': ({ tokens, max }: { tokens: number; max: number }) => t`${tokens} of ${max} tokens per day`,
