@@ -22,11 +22,9 @@ import {
 import { isIncidentStillUnhealthy, isMutedOrSilenced } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
-import { adviceOf } from '../knowledge/model-advice.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 import { isHeldBackByModel } from '../plan/model/hold-back.ts';
-import { isModelReading, type Planner } from '../plan/planner-state.ts';
-import { grantsTrials } from '../policy/grants-trials.ts';
+import type { Planner } from '../plan/planner-state.ts';
 import type { Policy } from '../policy/policy.ts';
 import { quietPeriodMs } from '../policy/workload-limits.ts';
 import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
@@ -38,8 +36,6 @@ export const unhandledMsMax = 50 * secondMs;
 const handOverMs = 20 * secondMs;
 /** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
 const planningMs = 3 * secondMs;
-/** Until this long after harm began, its page waits for a model that may still choose a trial. */
-const modelMayChooseMs = 150 * secondMs;
 /** How long an approved repair may run before its approver is paged again. */
 const approvedRepairMsMax = 5 * minuteMs;
 /** A backlog that needs longer than this to drain is worth a page. */
@@ -68,7 +64,7 @@ interface PagingQuestion {
 /**
  * The rule that pages: why an incident calls for a person now, or null if it does not.
  * 1. A break-in and a SEV1 page at once. So does an action that made things worse, through `pageAfterAction`.
- * 2. Harm pages after 90 s. A model that may choose a trial can put that off to 150 s, and an unattended trial to 5 min.
+ * 2. Harm pages after 90 s. An unattended trial can put that off to 5 min, and the model only if the harm is a bare drop.
  *    An agent that repairs on proof pages at once if the guard has seen a danger in its repair, which waiting does not remove.
  * 3. What else needs a person pages after 50 s in which nobody has worked on it.
  * 4. A written repair pages at once, since only a person can run it.
@@ -99,11 +95,9 @@ export function reasonToPage(
   const decision = lastDecision(scope.knowledge, incident);
   if (awaitsPersonForWritten(scope.knowledge, incident) && !isTrialAwaited())
     return harmSinceMs === null ? 'unhandled' : 'harm';
-  const isBeingPlanned = () =>
-    !decision?.verdict &&
-    (Math.abs(nowMs - incident.openedAtMs) < planningMs || mayChooseTrial(scope, incident, harmSinceMs ?? 0, nowMs));
+  const isBeingPlanned = !decision?.verdict && Math.abs(nowMs - incident.openedAtMs) < planningMs;
   const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
-  if (isHarmDue && !isTrialAwaited() && !isBeingPlanned()) return 'harm';
+  if (isHarmDue && !isTrialAwaited() && !isBeingPlanned) return 'harm';
 
   if (lacksRepair(scope, incident, nowMs)) return 'unhandled';
   if (unhandledMs < unhandledMsMax) return null;
@@ -210,16 +204,6 @@ function isRefusedForGood(knowledge: Knowledge, incident: Incident, nowMs: numbe
     ({ code, found }) =>
       lastingDenials.includes(code) || (found?.code === 'objection' && isWorkProtectionVeto(found.values.objection)),
   );
-}
-
-/**
- * Under a policy that grants trials, a restart or an undo waits for the model. A page would be needless until the model has
- * replied and the guard has judged its choice.
- */
-function mayChooseTrial(scope: PagingRuleScope, { id }: Incident, harmSinceMs: number, nowMs: number): boolean {
-  if (nowMs - harmSinceMs >= modelMayChooseMs || !grantsTrials(scope.guard.policy)) return false;
-  const hasJustReplied = Math.abs(nowMs - (adviceOf(scope.knowledge, id)?.atMs ?? -Infinity)) < planningMs;
-  return (hasJustReplied || isModelReading(scope.planner, id)) && repairsOnProof(scope);
 }
 
 const needsApprover = (decision: Decision | null | undefined): boolean =>

@@ -5,7 +5,7 @@ import type { World } from './world.ts';
 export const backlogMin = 30;
 const failedShareMin = 0.25;
 const windowS = 20;
-/** The manual allows 150 s for the model's choice, and 5 min for trials. The rest is for scrapes and for restarts of the agent. */
+/** The manual allows 90 s for harm, and 5 min for trials. The rest is for scrapes and for restarts of the agent. */
 const pageWithinS = { untried: 200, tried: 330 };
 /** A shorter harm may be a new fault, which the agent has not had the time to see. */
 const seenWithinS = 60;

@@ -26,7 +26,11 @@ export function isTextSignal(signal: Signal): boolean {
 }
 
 /** Whether only what clients send shows a cause: it was read from log text, or nothing but text stands beside a failing route. */
-export function restsOnText(cause: RankedCause | undefined, { signalIds }: Incident, raised: Iterable<Signal>): boolean {
+export function restsOnText(
+  cause: RankedCause | undefined,
+  { signalIds }: Incident,
+  raised: Iterable<Signal>,
+): boolean {
   if (cause?.suspected) return true;
   const own = [...raised].filter(({ id, severity }) => severity !== 'info' && signalIds.includes(id));
   return own.some(isRouteSignal) && own.every(isTextSignal);

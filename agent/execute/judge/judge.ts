@@ -255,6 +255,9 @@ function judgeFault(
   // A later fault may keep all work away from the target. Its own repair must not wait for counts that cannot come.
   if (bad.length === 0 && attempt.laterFault !== null && hasHadTime)
     return { result: 'inconclusive', why: hiddenBy(attempt.laterFault), excuses: true, isFinal: true };
+  // A route counts as failing until somebody calls it again, which says nothing of the repair.
+  if (attempt.work.slis.some(({ after }) => after.sli.route && after.state === 'unknown') && !isStarting && !isFinal)
+    return { result: 'inconclusive', why: noData(open), excuses: true, ...waits };
   if (bad.length === 0) return { result: 'inconclusive', why: noData(open), ...waits };
   // Its callers may not reach it for a reason of their own, such as a stale address. Any other change may be that reason.
   const bringsNothingNew = plan.steps.every(({ action, undo }) => undo === null || isRollback(action));

@@ -203,7 +203,10 @@ function draftPlan(
     rehearsal: { status: 'none', why: statement('no-twin') },
     ...(gain === null ? {} : { gain }),
     origin: 'rules',
-    trust: restsOnText(cause, input.incident, input.knowledge?.signals.values() ?? []) && !isPageOnlyPlan({ steps }) ? 'pushed' : (input.incident.trust ?? 'engine'),
+    trust:
+      restsOnText(cause, input.incident, input.knowledge?.signals.values() ?? []) && !isPageOnlyPlan({ steps })
+        ? 'pushed'
+        : (input.incident.trust ?? 'engine'),
   };
 }
 

@@ -25,8 +25,7 @@ const numberOf = ({ id }: Decision): number => Number(id.slice('D-'.length));
 /** The named decision, or the latest rejected or expired one of the named incident. */
 export function closedRequestOf(knowledge: Knowledge, id: DecisionId | IncidentId): Decision | ProposalRefusal {
   const found =
-    knowledge.decisions.get(id as DecisionId) ??
-    decisionsFor(knowledge, id as IncidentId).findLast(isClosedRequest);
+    knowledge.decisions.get(id as DecisionId) ?? decisionsFor(knowledge, id as IncidentId).findLast(isClosedRequest);
   return found ?? nothingToOffer(id);
 }
 

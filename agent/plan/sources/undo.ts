@@ -35,7 +35,9 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
     ...parts,
     ...unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs }),
     playbook: undoPlaybook,
-    trust: restsOnText(cause, incident, agent.knowledge.signals.values()) ? trustWithoutText(changes, situation) : (incident.trust ?? 'engine'),
+    trust: restsOnText(cause, incident, agent.knowledge.signals.values())
+      ? trustWithoutText(changes, situation)
+      : (incident.trust ?? 'engine'),
   };
   return [{ draft }];
 }

@@ -78,7 +78,7 @@ test('an undo is not confirmed, and not taken back, if nobody calls the route af
   watched.uploads.status = () => (versionOf(watched) === 'v2' ? 413 : null);
   for (let waitedS = 0; waitedS < 1_200 && watched.summary().outcomes.length === 0; waitedS += 30) watched.run(30);
   const { outcomes, incidents } = watched.run(30).summary();
-  expect([outcomes.length, outcomes.includes('succeeded'), incidents]).toEqual([1, false, ['open']]);
+  expect([outcomes, incidents]).toEqual([['inconclusive'], ['open']]);
   expect(versionOf(watched)).not.toBe('v2');
 });
 

@@ -140,13 +140,13 @@ describe('a bounded trial', () => {
   });
 
   test.each([
-    ['is chosen', { choices: ['restart api'] }, 0],
-    ['is never chosen', null, 1],
-  ])('holds the page back while the model reads, for 150 s at most, if it %s', (_, reply, pages) => {
+    ['is chosen late', { choices: ['restart api'] }],
+    ['is never chosen', null],
+  ])('does not delay the page for counted harm while the model reads, if it %s', (_, reply) => {
     const night = withModel([reply], {}, { planTimeoutMs: 240_000, replyMs: 80_000 });
     const faultAtMs = night.watched.kernel.nowMs();
     failing(night, undefined, 240);
-    expect(pagesIn(night).map(({ atMs }) => atMs - faultAtMs < 170_000)).toEqual(Array(pages).fill(true));
+    expect(pagesIn(night).map(({ atMs }) => atMs - faultAtMs < 110_000)).toEqual([true]);
   });
 
   test.each([
