@@ -17,7 +17,7 @@ import { settingDiff } from './setting-diff.ts';
 export type FileEdit = Extract<SettingEdit, { readonly kind: 'file' }>;
 
 /** Linux passes at most 128 KiB to a process in one variable. */
-export const editedFileBytesMax = 120 * 1_024;
+const editedFileBytesMax = 120 * 1_024;
 
 export const fileProblems = {
   path: phrase('The path of a file must be absolute, as the container sees it, and hold only visible characters'),
