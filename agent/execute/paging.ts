@@ -1,7 +1,8 @@
 import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { causeTraits, type Incident, isHighSeverity } from '../../model/incident.ts';
+import { phrase } from '../../model/messages/language.ts';
 import { createControlRecord } from '../../model/record.ts';
-import { statement } from '../../model/statement.ts';
+import { statement, templated } from '../../model/statement.ts';
 import { withSeverityAtLeast } from '../analyze/incidents/severity.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
@@ -247,10 +248,10 @@ function reportWarning(agent: PagingScope, log: StepLog, incident: Incident, now
   if (isMutedOrSilenced(agent.knowledge, id, nowMs)) return;
   status.isWarningTold = true;
   const note = incidentNotification(agent, incident, noPlanRemediationBlock, nowMs);
-  log.requests.push({
-    type: 'notify',
-    note: { ...note, kind: 'notice', severity: 4, reason: null, key: `${id}-${openedAtMs}-warning` },
-  });
+  // Such a cause may rest on forged text, so the notice quotes none.
+  const text = [templated(phrase('Details: {0}'), `homeostat incident show ${id}`)];
+  const key = `${id}-${openedAtMs}-warning`;
+  log.requests.push({ type: 'notify', note: { ...note, text, kind: 'notice', severity: 4, reason: null, key } });
 }
 
 function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
