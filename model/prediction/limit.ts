@@ -1,0 +1,38 @@
+/** Work fails at a `cliff`. At a `ceiling`, growth stops without harm, as in a cache. */
+export type LimitKind = 'cliff' | 'ceiling' | 'unknown';
+
+/** Where a limit was read. A mounted ConfigMap is a `file`, and `default` is what a program uses without a setting. */
+export type LimitSource = 'kernel' | 'metric' | 'gauge' | 'argument' | 'variable' | 'file' | 'default';
+
+export interface Limit {
+  /** In the unit of its resource. */
+  readonly value: number;
+  readonly source: LimitSource;
+  /** The name of the setting, such as `max_connections`, unless the kernel, a metric or a gauge gives the limit. */
+  readonly setting?: string;
+  /** The file that holds the setting. */
+  readonly path?: string;
+  readonly kind: LimitKind;
+  /**
+   * Who says which kind it is. `profile` is a built-in one, `review` is the owner, and `model` is a draft that nobody
+   * has accepted yet. Null if the kind is unknown.
+   */
+  readonly statedBy: 'kernel' | 'profile' | 'review' | 'model' | null;
+}
+
+/** One holder of a resource: a process, the peer of some sockets, or a folder. */
+export interface Share {
+  readonly kind: 'process' | 'peer' | 'path';
+  /** A program's name, a peer's instance or address, or a path. The container chooses it, so it is untrusted text. */
+  readonly name: string;
+  /** Set for a peer that the agent watches. These ids are the agent's. */
+  readonly instanceId?: string;
+  readonly workloadId?: string;
+  /** In the unit of its resource. */
+  readonly used: number;
+}
+
+/** The holder that accounts for most of a growth. */
+export interface Consumer extends Share {
+  readonly gained: number;
+}
