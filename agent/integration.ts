@@ -8,7 +8,7 @@ import type { LogCause } from '../model/conditions/user-cause.ts';
 import type { ClusterId, EntityKind, EntityRef } from '../model/entity.ts';
 import type { InventoryPart } from '../model/inventory.ts';
 import type { CommandRun, ContainerCommand } from '../model/investigation/container-command.ts';
-import type { ContainerSetup } from '../model/investigation/container-setup.ts';
+import type { ConfigFile, ContainerSetup, ProgramSetup } from '../model/investigation/container-setup.ts';
 import type {
   ContainerLog,
   Inspection,
@@ -20,6 +20,7 @@ import type { ObjectReader } from '../model/investigation/object-reader.ts';
 import type { Translate } from '../model/messages/language.ts';
 import type { LogLine, TrustLevel } from '../model/observation.ts';
 import type { PackageReport } from '../model/patching/patch.ts';
+import type { SettingLimit } from '../model/prediction/limit.ts';
 import type { Problem } from '../model/problem.ts';
 import type { AgentPaths } from '../model/refusals/host-control.ts';
 import type { EngineTiming } from '../model/simulation/cluster-snapshot.ts';
@@ -218,6 +219,10 @@ export interface Inspector {
   exec?(instance: ContainerSubject, command: ContainerCommand, signal: AbortSignal): Promise<CommandRun>;
   /** @param mentioned paths from its log, which are read too if they are mounted files of settings */
   setup?(instance: EngineQuerySubject, signal: AbortSignal, mentioned?: readonly string[]): Promise<ContainerSetup>;
+  /** The part of `setup` in which limits are looked for. It costs less to read. */
+  program?(instance: EngineQuerySubject, signal: AbortSignal): Promise<ProgramSetup>;
+  /** Files, or the files of settings in folders, by the container's paths. Those that do not exist are left out. */
+  files?(instance: EngineQuerySubject, paths: readonly string[], signal: AbortSignal): Promise<readonly ConfigFile[]>;
   /** False where `exec` is known to be forbidden. */
   mayExec?(instance: EngineQuerySubject): boolean;
   metrics?(request: MetricRequest, signal: AbortSignal): Promise<Inspection>;
@@ -282,6 +287,8 @@ export interface IntegrationContext {
   readonly isUnboundAddress?: ((name: string, url: URL) => boolean) | undefined;
   /** Whether the emergency stop is engaged. The integration then sends no request to the owner's application. */
   readonly isStopped?: (() => boolean) | undefined;
+  /** The workloads' settings that may limit a quantity that only a metric shows. */
+  readonly metricSettings?: (() => readonly SettingLimit[]) | undefined;
   /** No written repair may reach these. */
   readonly agentPaths?: AgentPaths | undefined;
   readonly kept: IntegrationStateStore;

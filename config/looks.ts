@@ -6,7 +6,7 @@ export const looksSetting = z
   .union([z.boolean(), z.array(z.enum(lookPermissions))])
   .optional()
   .describe(
-    'the fixed, read-only commands that may run inside containers: a list, or `true` for all except `statements` and `outside`; default none',
+    'the fixed, read-only commands that may run inside containers: a list, or `true` for all except `statements`, `outside` and `certificates`; default none',
   );
 
 /** `true` keeps to the inspections that it has always allowed. A wider permission must be listed by name. */

@@ -4,6 +4,7 @@ import { phrase } from '../model/messages/language.ts';
 import { profileCommands } from './profile-commands.ts';
 import { profileConcurrency } from './profile-concurrency.ts';
 import { profileConditions } from './profile-conditions.ts';
+import { profileLimit } from './profile-limits.ts';
 import {
   labelMatch,
   labelName,
@@ -115,6 +116,7 @@ export const profileSchema = z
     notWork: z.array(namePattern).default([]),
     metrics: z.array(metricMapping).default([]),
     resources: z.array(profileResource).default([]),
+    limits: z.array(profileLimit).default([]),
     tests: z.array(profileTest).default([]),
   })
   .refine(({ up, absentWhenZero }) => up !== undefined || absentWhenZero.length === 0, {

@@ -7,6 +7,7 @@ import { yamlValueOf } from './edit-yaml.ts';
 import { readTextOrProblem } from './files/read-text.ts';
 import { parseProfile, profileFilesIn } from './profile-files.ts';
 import { type Probe, probesIn } from './sli.ts';
+import { stateFiles } from './state-files.ts';
 
 export const pathNameOf = ({ workload, port, path = '/' }: Pick<Probe, 'workload' | 'port' | 'path'>): string =>
   `${workload}:${port}${withoutSecrets(path)}`;
@@ -18,11 +19,19 @@ const reviewed = (name: string, text: string, data: unknown = text) => ({
   hash: createHash('sha256').update(canonicalJson({ name, data })).digest('hex'),
 });
 
+/** The files of the configured profiles, and those of the limits that the model has drafted. */
+export const reviewableProfileFiles = ({ profiles = [], stateDir }: Pick<Config, 'profiles' | 'stateDir'>): string[] =>
+  [...profiles, stateFiles(stateDir).limits].flatMap(profileFilesIn);
+
 /** The roles, paths and profiles that are in force, by their names in the review. `accepted` holds their signatures. */
-export const reviewedTextsOf = ({ roles = {}, slis, profiles = [] }: Pick<Config, 'roles' | 'slis' | 'profiles'>) => [
+export const reviewedTextsOf = ({
+  roles = {},
+  slis,
+  ...places
+}: Pick<Config, 'roles' | 'slis' | 'profiles' | 'stateDir'>) => [
   ...Object.entries(roles).map(([service, role]) => reviewed(`role:${service}`, role)),
   ...probesIn(slis).map((probe) => reviewed(pathNameOf(probe), `GET ${withoutSecrets(probe.path ?? '/')}`)),
-  ...profiles.flatMap(profileFilesIn).flatMap((file) => {
+  ...reviewableProfileFiles(places).flatMap((file) => {
     const read = readTextOrProblem(file);
     if (!read.ok || !parseProfile(read.text, file).ok) return [];
     return reviewed(`profile:${basename(dirname(file))}`, file, yamlValueOf(read.text));

@@ -20,6 +20,8 @@ export function stateFiles(stateDir: string) {
     models: join(stateDir, 'models.db'),
     /** A folder with the ONNX files that are loaded. */
     modelFiles: join(stateDir, 'onnx'),
+    /** A folder with what the model has said about programs' limits, as drafted profiles. */
+    limits: join(stateDir, 'limits'),
     chat: join(stateDir, 'slack.db'),
     discord: join(stateDir, 'discord.db'),
     investigations: join(stateDir, 'investigations.db'),

@@ -53,6 +53,7 @@ import {
   type SecretPseudonymizer,
   withPseudonymizedSecrets,
 } from './safe-names.ts';
+import { withSampling } from './sampling/with-sampling.ts';
 import { AgentFaultTracker, storeProblemKeyOf } from './self-fault.ts';
 import { startSeriesSearch } from './start-series-search.ts';
 import { systemTime } from './system-clock.ts';
@@ -126,7 +127,8 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const calls = callBudget(config.ownLimits.callsPerMinute, time.clock);
   const onProblem = (source: string, problem: string) => logger.error({ source }, redactText(problem));
   const isUnbound = (name: string, url: URL): boolean => isUnboundAddress(api.acting()?.monitor, name, url);
-  const ports = { ...time, calls, isUnboundAddress: isUnbound };
+  const metricSettings = () => api.acting()?.monitor.quantities.metricSettings() ?? [];
+  const ports = { ...time, calls, isUnboundAddress: isUnbound, metricSettings };
   const integrated = await openIntegrations(options, ports, onProblem, () => reviewed.actions);
   opened.defer(() => integrated.close());
   openStateDir(config);
@@ -208,15 +210,15 @@ async function withRunbooks(
   return { ...agentOptions, runbooks: await readRunbooksIn(config.runbooks, onProblem) };
 }
 
-/** Adds the agent's own probes, commands, looks and searches of series to what the integrations report, and records all of it. */
+/** Adds the agent's own probes, commands, looks, samples and searches of series to what the integrations report, and records all of it. */
 function observe(
-  options: Pick<LeadershipOptions, 'config' | 'integrations' | 'logger' | 'reviewed'>,
+  options: Pick<LeadershipOptions, 'config' | 'integrations' | 'logger' | 'reviewed' | 'model'>,
   integrated: OpenedIntegrations,
   names: SecretPseudonymizer,
   ports: IntegrationPorts,
-  api: () => Pick<LiveAgentApi, 'acting'>,
+  api: () => Pick<LiveAgentApi, 'acting' | 'investigator'>,
 ) {
-  const { config, integrations, logger, reviewed } = options;
+  const { config, integrations, logger, reviewed, model } = options;
   const stoppable = { ...ports, isStopped: () => hasStopFile(config) || Boolean(api().acting()?.guard.stop) };
   const looks = new Looks(lookTargetsOf(config, integrations, ports), stoppable, () => api().acting());
   const recorder = new Recorder(ports.clock);
@@ -235,7 +237,16 @@ function observe(
   );
   const onProblem = (problem: string) => logger.error({ source: 'series-search' }, redactText(problem));
   const search = startSeriesSearch({ config, integrations }, ports, () => api().acting(), onProblem);
-  const observed = recorder.watch(search.watch(looks.watch(withPseudonymizedSecrets(names, commanded))));
+  const sampled = withSampling(
+    withPseudonymizedSecrets(names, commanded),
+    {
+      ...{ config, integrations, acting: () => api().acting() },
+      ask: model && ((topic, request) => api().investigator.askAlone(model, topic, request)),
+      onProblem: (problem) => logger.error({ source: 'sampling' }, redactText(problem)),
+    },
+    stoppable,
+  );
+  const observed = recorder.watch(search.watch(looks.watch(sampled)));
   return { looks, recorder, search, observed };
 }
 

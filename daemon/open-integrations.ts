@@ -69,6 +69,7 @@ export interface IntegrationPorts {
   readonly past?: PastTime;
   readonly isUnboundAddress?: IntegrationCheckContext['isUnboundAddress'];
   readonly isStopped?: IntegrationCheckContext['isStopped'];
+  readonly metricSettings?: IntegrationCheckContext['metricSettings'];
 }
 
 /** Thrown if none of the configured integrations could be opened. */

@@ -295,6 +295,22 @@ const kinds: Readonly<Record<Observation['kind'], Test>> = {
     problem: optional(isText),
     findings: listOf(has({ cause: oneOf(lookCauses), summary: isStatement })),
   }),
+  sample: has({
+    entity: isEntity,
+    measured: optional(
+      listOf(
+        has({
+          resource: isId,
+          part: orNull(isText),
+          used: isNumber,
+          limit: orNull(isNumber),
+          shares: optional(listOf(has({ name: isText, used: isNumber }))),
+        }),
+      ),
+    ),
+    limits: optional(listOf(has({ resource: isId, value: isNumber, kind: oneOf(['cliff', 'ceiling', 'unknown']) }))),
+    gaps: optional(listOf(isText)),
+  }),
   command: has({
     entity: isEntity,
     list: oneOf(['probes', 'inspections', 'gauges']),

@@ -125,6 +125,11 @@ export class Investigations implements Investigator {
     };
   }
 
+  /** Asks about something other than an incident, within the budgets of `llm.ask`. */
+  askAlone(...asked: Parameters<Drafter['answerAlone']>): Promise<LanguageModelResponse> {
+    return this.#track(this.#drafter.answerAlone(...asked));
+  }
+
   modelUsage(nowMs: number): DailyLlmUsage | null {
     const { consultant } = this.#options;
     const used = consultant && this.store.usedSince(nowMs - dayMs);

@@ -6,8 +6,10 @@ import type { WorkloadSetup } from './investigation/container-setup.ts';
 import type { SeriesDeviation } from './investigation/inspection.ts';
 import type { LookName, LookResult } from './investigation/look.ts';
 import type { RequestLine } from './logs/access-line.ts';
+import type { Measurement, SettingLimit } from './prediction/limit.ts';
 import type { ResourceType } from './prediction/resource.ts';
 import type { RunEnd } from './prediction/run-ends.ts';
+import type { SamplingGap } from './prediction/unwatched.ts';
 import type { EventProvenance, SecurityEvent } from './security/event.ts';
 import type { RouteCount } from './telemetry/route.ts';
 import type { WorkCounts, WorkMeasure } from './telemetry/sli.ts';
@@ -267,6 +269,16 @@ export interface CommandObservation extends ObservationBase {
   readonly gauge?: { readonly used: number; readonly limit: number };
 }
 
+/** What the sampler has found of the resources that can run out. Its ids are the agent's. */
+export interface SampleObservation extends ObservationBase {
+  readonly kind: 'sample';
+  readonly entity: EntityRef;
+  readonly measured?: readonly Measurement[];
+  /** These two are of a workload, and each replaces the last. */
+  readonly limits?: readonly SettingLimit[];
+  readonly gaps?: readonly SamplingGap[];
+}
+
 /** The series of a workload that have left their baseline. They are searched for only during an incident. */
 export interface DeviationsObservation extends ObservationBase {
   readonly kind: 'deviations';
@@ -334,6 +346,7 @@ export type Observation =
   | ActivityReading
   | LookObservation
   | CommandObservation
+  | SampleObservation
   | DeviationsObservation
   | SetupObservation
   | SecurityObservation

@@ -16,7 +16,7 @@ import { entityScopeOf } from './sources.ts';
  */
 export function withAgentIds(monitor: Monitor, raw: Observation, trust: TrustLevel = 'engine'): Observation {
   if (raw.kind === 'inventory' || raw.kind === 'alerts' || raw.kind === 'change' || raw.kind === 'slo') return raw;
-  if (raw.kind === 'deviations' || raw.kind === 'command' || raw.kind === 'setup') return raw;
+  if (raw.kind === 'deviations' || raw.kind === 'command' || raw.kind === 'setup' || raw.kind === 'sample') return raw;
   const { aliases, observedInventory: inventory } = monitor;
   const own = aliases.get(raw.source);
   const mapped = own === undefined ? raw : (mapObservationIds(raw, toAgentIds(own)) as typeof raw);

@@ -4,6 +4,7 @@ import { sliNameOfProbe } from '../../model/telemetry/sli.ts';
 import type { CommandResults } from './command-results.ts';
 import { keepGaugeReading } from './gauge-climb.ts';
 import type { Monitor } from './monitor.ts';
+import { isGaugeSampled } from './resources/ingest-usage.ts';
 import { ingestWork } from './slis/ingest-work.ts';
 
 const healthyOutputsMax = 3;
@@ -29,7 +30,7 @@ export function ingestCommandRun(monitor: Monitor, run: CommandObservation): voi
   results.last = run;
   if (run.isHealthy) results.healthy = [...results.healthy, run].slice(-healthyOutputsMax);
   if (list === 'probes') countProbe(monitor, results);
-  if (run.gauge) addGaugeReading(monitor, run, run.gauge);
+  if (run.gauge && !isGaugeSampled(monitor, run)) addGaugeReading(monitor, run, run.gauge);
 }
 
 function countProbe(monitor: Monitor, results: CommandResults): void {

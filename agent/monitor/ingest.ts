@@ -2,7 +2,7 @@ import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { isSameData, withUnchangedFields } from '../../model/collections/same-data.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
-import type { InventoryObservation, LogLine, Observation, SpanRecord } from '../../model/observation.ts';
+import type { InventoryObservation, LogLine, MetricSample, Observation, SpanRecord } from '../../model/observation.ts';
 import type { TrustLevel, UnverifiedSource } from '../../model/telemetry/trust.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { withAgentIds } from './agent-ids.ts';
@@ -23,6 +23,7 @@ import { pruneEvents } from './prune-events.ts';
 import { type PushedBatch, type PushQuotas, senderOfPushedBatch } from './push-quotas.ts';
 import { redactObservation } from './redact-observation.ts';
 import { mapSnapshotsToAgentIds } from './rename-parts.ts';
+import { ingestReading, ingestUsageSample, noteMemory } from './resources/ingest-usage.ts';
 import type { SeriesId } from './series-index.ts';
 import { seriesName } from './series-name.ts';
 import { clockSkewMsMax, evictSeries, findSeries, isQueriedSeries } from './series-store.ts';
@@ -59,6 +60,7 @@ export function ingestObservations(
     else storeObservation(monitor, observation, trust, nowMs);
   }
   if (hasNewSnapshot) rebuildInventory(monitor, nowMs);
+  monitor.quantities.sweep(monitor.inventory, nowMs);
   pruneEvents(monitor.events, monitor.eventRetentionMs, nowMs);
 }
 
@@ -69,6 +71,7 @@ const isNoSignOfCollection = ({ kind }: Observation): boolean =>
   kind === 'look' ||
   kind === 'command' ||
   kind === 'deviations' ||
+  kind === 'sample' ||
   kind === 'setup';
 
 function storeObservation(
@@ -78,18 +81,10 @@ function storeObservation(
   nowMs: number,
 ): void {
   const observation = redactObservation(given, monitor.logRedactor);
-  const { series } = telemetryStoreFor(monitor, trust);
   switch (observation.kind) {
-    case 'metric': {
-      const sample = trust === 'queried' ? withCounterSubject(monitor.inventory, observation) : observation;
-      const result = ingestSample(monitor.sources, series, sample, nowMs, trust === 'queried');
-      if (result !== 'stored' && result !== 'reordered' && result !== 'duplicate') {
-        countRejectedObservations(monitor, observation.source, result);
-      }
-      if (result === 'stored' && trust === 'engine' && sample.name === 'cpu.utilization')
-        monitor.activity.addCpuSample(sample, monitor.inventory, nowMs);
+    case 'metric':
+      ingestMetric(monitor, observation, trust, nowMs);
       break;
-    }
     case 'event':
       addClusterEvent(monitor, observation);
       break;
@@ -116,7 +111,10 @@ function storeObservation(
       monitor.disks.set(observation.serial, { ...observation, trust });
       break;
     case 'resource':
-      monitor.resources.push({ reading: observation, isQueried: trust === 'queried' });
+      ingestReading(monitor, observation, trust === 'queried');
+      break;
+    case 'sample':
+      ingestUsageSample(monitor, observation);
       break;
     case 'slo':
       addSloEvents(telemetryStoreFor(monitor, trust).sloEvents, observation);
@@ -138,6 +136,17 @@ function storeObservation(
     default:
       observation satisfies never;
   }
+}
+
+function ingestMetric(monitor: Monitor, given: MetricSample, trust: TrustLevel, nowMs: number): void {
+  const { series } = telemetryStoreFor(monitor, trust);
+  const sample = trust === 'queried' ? withCounterSubject(monitor.inventory, given) : given;
+  const result = ingestSample(monitor.sources, series, sample, nowMs, trust === 'queried');
+  if (result !== 'stored' && result !== 'reordered' && result !== 'duplicate')
+    countRejectedObservations(monitor, given.source, result);
+  if (result !== 'stored' || trust !== 'engine') return;
+  if (sample.name === 'cpu.utilization') monitor.activity.addCpuSample(sample, monitor.inventory, nowMs);
+  if (sample.name === 'memory.usage') noteMemory(monitor, sample);
 }
 
 /** A series that an engine begins to report replaces the queried one, so that no queried sample passes for the engine's. */
@@ -217,7 +226,8 @@ function rejectionReasonFor(
   if (kind === 'inventory' || kind === 'disk' || kind === 'resource' || kind === 'slo' || kind === 'deviations')
     return trust === 'queried' ? null : 'known-better';
   if (kind === 'command') return trust === 'queried' ? null : 'known-better';
-  if (kind === 'event' || kind === 'activity' || kind === 'look' || kind === 'setup') return 'known-better';
+  if (kind === 'event' || kind === 'activity' || kind === 'look' || kind === 'setup' || kind === 'sample')
+    return 'known-better';
   if (observedAtMs > nowMs + clockSkewMsMax) return 'ahead-of-time';
   if (kind !== 'metric') return null;
   if (

@@ -34,6 +34,7 @@ import type { SourceInventorySnapshot } from './merge-inventory.ts';
 import { owningIntegrationOf, snapshotListsEntity } from './owners.ts';
 import { Pipeline } from './pipeline/pipeline.ts';
 import { RecentLooks } from './recent-looks.ts';
+import { Quantities } from './resources/quantities.ts';
 import { createSeriesStore } from './series-store.ts';
 import type { AppendSampleResult, SeriesStore } from './series-store-types.ts';
 import type { DeclaredDependencies } from './service-edges.ts';
@@ -154,6 +155,7 @@ export interface Monitor extends TelemetryStore {
   readonly logHistory: LogHistory;
   /** Readings of resources in the order of their arrival, until the analysis consumes them. */
   readonly resources: { readonly reading: ResourceReading; readonly isQueried: boolean }[];
+  readonly quantities: Quantities;
   /** Security events, until the detector consumes them. */
   readonly security: SecurityObservation[];
   /** The last inventory snapshot of each source, with the agent's ids. */
@@ -231,6 +233,7 @@ export function createMonitor(options: MonitorOptions): Monitor {
     setups: new WorkloadSetups(),
     logHistory: new LogHistory(),
     resources: [],
+    quantities: new Quantities(),
     security: [],
     parts: new Map(),
     rawParts: new Map(),

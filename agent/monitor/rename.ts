@@ -45,6 +45,7 @@ export function mapObservationIds(observation: Observation, rename: EntityIdMapp
     case 'command':
     case 'deviations':
     case 'setup':
+    case 'sample':
     case 'slo':
       return observation;
     default:

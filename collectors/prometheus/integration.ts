@@ -214,7 +214,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
     );
   },
   async open(given, { clock, timer, past, calls, pathOf, memoryBytes, kept, profileFolders, ...measures }) {
-    const { sloMetrics, slos = [], metricSlis, isUnboundAddress, isStopped } = measures;
+    const { sloMetrics, slos = [], metricSlis, isUnboundAddress, isStopped, metricSettings } = measures;
     const { loadProfiles } = await import('../../config/profile-files.ts');
     const loaded = loadProfiles(profileFolders);
     if (!loaded.ok) return loaded;
@@ -238,6 +238,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
             profiles,
             metricSlis,
             findLimits,
+            metricSettings,
             isUnboundAddress,
             isStopped,
           })
@@ -253,6 +254,7 @@ export const prometheusIntegration: Integration<typeof settings> = {
             metricSlis,
             watchCounters: given.watchCounters,
             findLimits,
+            metricSettings,
             everyMs: given.every,
           });
     const schedule = { clock, timer, past, intervalMs: past?.steps?.stepMs ?? given.every };

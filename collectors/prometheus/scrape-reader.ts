@@ -37,7 +37,8 @@ import { buildPrometheusSnapshot, type PrometheusSnapshot } from './snapshot.ts'
 import { confirmedProfilesOf, type PrometheusSource, profilesOf } from './source.ts';
 
 /** Metrics endpoints that the agent scrapes directly, without a Prometheus server. */
-export interface DirectScrapeSource extends Pick<PrometheusSource, 'profiles' | 'metricSlis' | 'findLimits'> {
+export interface DirectScrapeSource
+  extends Pick<PrometheusSource, 'profiles' | 'metricSlis' | 'findLimits' | 'metricSettings'> {
   /** Endpoint URLs, by job name. */
   readonly scrape: Readonly<Record<string, readonly string[]>>;
   readonly access: HttpAccess;
@@ -120,7 +121,7 @@ export function createDirectScrapeReader(source: DirectScrapeSource): Prometheus
   const budget = budgetOf(source.memoryBytes);
   const isRecognized = wantedBy(source);
   const declared = new Set(source.metricSlis?.flatMap(({ metric, failures }) => [metric, failures]));
-  const limits = source.findLimits ? new ScrapedLimits(confirmedProfilesOf(source)) : undefined;
+  const limits = source.findLimits ? new ScrapedLimits(confirmedProfilesOf(source), source.metricSettings) : undefined;
   const wanted = (name: string) => limits?.wants(name) || isRecognized(name) || declared.has(name);
   const targets = Object.entries(source.scrape).flatMap(([job, urls]) =>
     urls.map((url): ScrapeState => {

@@ -1,3 +1,4 @@
+import type { IntegrationContext } from '../../agent/integration.ts';
 import type { ApiCallBudget, Clock, PastTime } from '../../agent/ports.ts';
 import { confirmedAmong, type Profile } from '../../config/profile.ts';
 import { builtInProfiles } from '../../config/profile-files.ts';
@@ -20,6 +21,7 @@ export interface PrometheusSource {
   readonly metricSlis?: readonly MetricSli[] | undefined;
   readonly watchCounters?: boolean | undefined;
   readonly findLimits?: boolean | undefined;
+  readonly metricSettings?: IntegrationContext['metricSettings'];
   /** Default: the built-in profiles. A function gives those of the moment. */
   readonly profiles?: readonly Profile[] | (() => readonly Profile[]);
   /** The configured poll interval. */

@@ -1,16 +1,17 @@
 import type { Profile } from '../../config/profile.ts';
 import { phrase, t, translated } from '../../model/messages/language.ts';
+import { renderStatement } from '../../model/messages/render-statement.ts';
 import type { Stack, StackService } from './stack.ts';
 
 /** Something that the agent cannot see, and what would show it. */
 export interface BlindSpot {
-  readonly kind: 'engine' | 'metrics' | 'exporter' | 'requests' | 'work' | 'queues' | 'consumers';
-  /** Names of services or queues; empty for the whole stack. */
+  readonly kind: 'engine' | 'metrics' | 'exporter' | 'requests' | 'work' | 'queues' | 'consumers' | 'resources';
+  /** Names of services or queues; empty for the whole stack, and if the advice names them. */
   readonly of: readonly string[];
   readonly advice: string;
 }
 
-export function blindSpotsOf({ services, queues, hasEngine, hasMetrics }: Stack): BlindSpot[] {
+export function blindSpotsOf({ services, queues, hasEngine, hasMetrics, unwatched = [] }: Stack): BlindSpot[] {
   if (services.length === 0) return [];
   const own = services.filter(({ isInfrastructure }) => !isInfrastructure);
   const spots: BlindSpot[] = [];
@@ -70,6 +71,7 @@ export function blindSpotsOf({ services, queues, hasEngine, hasMetrics }: Stack)
   );
   const unassigned = queues.flatMap(({ id, consumers }) => (consumers.length === 0 ? { name: id } : []));
   add('consumers', unassigned, t`The consumers are unknown; name them under \`queues\` in the configuration.`);
+  for (const { text } of unwatched) spots.push({ kind: 'resources', of: [], advice: renderStatement(text) });
   return spots;
 }
 

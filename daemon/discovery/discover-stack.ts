@@ -7,13 +7,22 @@ import { aliasesOf, idNamed } from '../../model/cluster/entity-alias.ts';
 import { infrastructureName } from '../../model/cluster/infrastructure.ts';
 import { workloadHoldsData } from '../../model/cluster/stored-data.ts';
 import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
+import type { LookPermission } from '../../model/investigation/look.ts';
 import type { MetricSurvey } from '../../model/telemetry/metric-survey.ts';
 import { type JoinedScans, serviceIdOf } from './join-scans.ts';
 import { inferQueueRoles } from './queue-roles.ts';
 import type { Stack, StackQueue, StackService } from './stack.ts';
+import { unwatchedInScans } from './unwatched-resources.ts';
 
-/** The services, programs, dependencies and queues in what the scans saw. */
-export function discoverStack(joined: JoinedScans, given: readonly Profile[]): Stack {
+/**
+ * The services, programs, dependencies and queues in what the scans saw.
+ * @param looks what the configuration is about to allow, if not what the scans were run with
+ */
+export function discoverStack(
+  joined: JoinedScans,
+  given: readonly Profile[],
+  looks?: readonly LookPermission[],
+): Stack {
   const profiles = given.map((profile) => profileInForce(profile));
   const { observedInventory: inventory, engineInventory } = joined.monitor;
   const surveys = joined.sources.flatMap(({ result }) => result.metrics ?? []);
@@ -42,7 +51,7 @@ export function discoverStack(joined: JoinedScans, given: readonly Profile[]): S
       };
       return { ...queue, broker, ...inferQueueRoles(queue.id, broker, services, hints) };
     });
-  return { ...sight, services, queues };
+  return { ...sight, services, queues, unwatched: unwatchedInScans(joined, services, looks) };
 }
 
 function servicesOf(

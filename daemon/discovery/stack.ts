@@ -1,4 +1,5 @@
 import type { Profile } from '../../config/profile.ts';
+import type { Unwatched } from '../../model/prediction/unwatched.ts';
 import type { SurveyedGoal, SurveyedQueue, SurveyedRequests } from '../../model/telemetry/metric-survey.ts';
 
 /** What the scans of all sources say of one stack. Services are referred to by id. */
@@ -8,6 +9,8 @@ export interface Stack {
   /** Whether an engine runs the services, and whether a server has their metrics. */
   readonly hasEngine: boolean;
   readonly hasMetrics: boolean;
+  /** What can run out in its services without a warning. */
+  readonly unwatched?: readonly Unwatched[];
 }
 
 export interface StackService {

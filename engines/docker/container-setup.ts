@@ -5,15 +5,17 @@ import {
   type ContainerFacts,
   type ContainerSetup,
   generalTools,
+  type ProgramSetup,
 } from '../../model/investigation/container-setup.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
 import { learnSettingSecrets } from '../../model/secrets/learn-secrets.ts';
 import { createLazyDockerClient, dockerErrorStatus } from './client.ts';
-import { configPlacesOf, sourceOfPath } from './config-paths.ts';
+import { type ConfigPlace, configPlacesOf, isConfigFilePath, sourceOfPath } from './config-paths.ts';
 import { hostAccessOf } from './host-access.ts';
 import { hasAllBindSources } from './mounted-configs.ts';
-import { listOnHost, readMountedFiles } from './mounted-files.ts';
+import { listOnHost, readConfigArchive, readMountedFiles } from './mounted-files.ts';
 import { containerSettings } from './queries.ts';
+import { tarFiles } from './tar-files.ts';
 
 /** Reads a container, also a stopped one, without running anything in it. */
 export async function readContainerSetup(
@@ -26,9 +28,57 @@ export async function readContainerSetup(
   const { found: settings } = await containerSettings(socketPath, name, abortSignal);
   const info = await container.inspect({ abortSignal });
   const processes = await processesOf(container, abortSignal).catch(() => []);
-  const mayRead = hasAllBindSources(info);
+  const files = await mountedFilesOf(container, info, configPlacesOf(info, processes, mentioned), abortSignal);
+  return {
+    settings,
+    processes,
+    files,
+    containers: [factsOf(info)],
+    ...(hasAllBindSources(info) && { tools: await toolsOf(container, info, abortSignal) }),
+    ...hostAccessOf(info),
+  };
+}
+
+export async function readProgramSetup(
+  socketPath: string,
+  name: string,
+  abortSignal: AbortSignal,
+): Promise<ProgramSetup> {
+  const container = (await createLazyDockerClient({ socketPath })()).getContainer(name);
+  const info = await container.inspect({ abortSignal });
+  return { container: factsOf(info), files: await mountedFilesOf(container, info, configPlacesOf(info), abortSignal) };
+}
+
+/** Reads files from anywhere in a container, also from its image. Of a folder, it reads the files of settings. */
+export async function readContainerFiles(
+  socketPath: string,
+  name: string,
+  paths: readonly string[],
+  abortSignal: AbortSignal,
+): Promise<ConfigFile[]> {
+  const container = (await createLazyDockerClient({ socketPath })()).getContainer(name);
+  if (!hasAllBindSources(await container.inspect({ abortSignal }))) throw new Error('a bind mount has lost its source');
+  const files: ConfigFile[] = [];
+  for (const wanted of paths) {
+    const archive = await readConfigArchive(container, wanted, abortSignal).catch((error) =>
+      dockerErrorStatus(error) === 404 ? Buffer.alloc(0) : Promise.reject(error),
+    );
+    for (const { name: entry, content } of tarFiles(archive)) {
+      const path = posix.join(posix.dirname(wanted), entry);
+      if (path === wanted || isConfigFilePath(path)) files.push({ path, text: content.toString() });
+    }
+  }
+  return files;
+}
+
+async function mountedFilesOf(
+  container: Docker.Container,
+  info: Docker.ContainerInspectInfo,
+  places: readonly ConfigPlace[],
+  abortSignal: AbortSignal,
+): Promise<ConfigFile[]> {
   const files = new Map<string, ConfigFile>();
-  for (const place of mayRead ? configPlacesOf(info, processes, mentioned) : []) {
+  for (const place of hasAllBindSources(info) ? places : []) {
     const listing = await listOnHost(info, place);
     for (const { path, content } of await readMountedFiles(container, place, listing, abortSignal).catch(() => [])) {
       const text = content.toString();
@@ -38,14 +88,7 @@ export async function readContainerSetup(
   }
   // Otherwise the files that were not reached would look as if they had been removed.
   abortSignal.throwIfAborted();
-  return {
-    settings,
-    processes,
-    files: [...files.values()],
-    containers: [factsOf(info)],
-    ...(mayRead && { tools: await toolsOf(container, info, abortSignal) }),
-    ...hostAccessOf(info),
-  };
+  return [...files.values()];
 }
 
 /** The engine runs `ps` on the host, so it is asked for the user's number, which means the same in the container. */

@@ -93,6 +93,10 @@ export const dockerIntegration: Integration<typeof settings> = {
     exec: async (...request) => (await import('./queries.ts')).execInContainer(socketPath, ...request),
     setup: async ({ name }, ...rest) =>
       (await import('./container-setup.ts')).readContainerSetup(socketPath, name, ...rest),
+    program: async ({ name }, signal) =>
+      (await import('./container-setup.ts')).readProgramSetup(socketPath, name, signal),
+    files: async ({ name }, ...rest) =>
+      (await import('./container-setup.ts')).readContainerFiles(socketPath, name, ...rest),
     settings: async ({ name }, signal) => (await import('./queries.ts')).containerSettings(socketPath, name, signal),
   }),
   async check(given, { clusterId, signal }) {

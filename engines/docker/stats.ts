@@ -51,7 +51,7 @@ function retainedBytes({ memory_stats }: ContainerStats): number {
 const memory = resourceType('memory');
 const threads = resourceType('threads');
 
-/** The resources of a container that have a limit. Without one, Docker reports the host's memory, so the inventory decides. */
+/** A container's memory and threads. Without a memory limit, Docker reports the host's memory, so the inventory decides. */
 export function containerStatsToReadings(instanceId: string, stats: ContainerStats): ResourceReading[] {
   const observedAtMs = Date.parse(stats.read);
   if (observedAtMs <= 0 || stats.memory_stats?.usage === undefined) return [];
@@ -60,7 +60,9 @@ export function containerStatsToReadings(instanceId: string, stats: ContainerSta
   const { current = 0, limit = 0 } = stats.pids_stats ?? {};
   return [
     { ...reading, type: memory, used: retainedBytes(stats), limit: null },
-    ...(limit > 0 && limit < 2 ** 31 ? [{ ...reading, type: threads, used: current, limit }] : []),
+    ...(current > 0
+      ? [{ ...reading, type: threads, used: current, limit: limit > 0 && limit < 2 ** 31 ? limit : null }]
+      : []),
   ];
 }
 

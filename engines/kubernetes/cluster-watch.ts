@@ -227,7 +227,7 @@ export class KubeClusterWatch {
     const sizes = () => [...this.#usage.volumes].map(([id, { capacityBytes }]) => `${id} ${capacityBytes}`).join();
     const [before, bareBefore] = [sizes(), this.#usage.bareLayers];
     const samples = await this.#usage.read(this.#cluster.all('nodes'), this.#members, nowMs);
-    emit([...samples, ...this.#usage.activity]);
+    emit([...samples, ...this.#usage.readings, ...this.#usage.activity]);
     this.#hasChanged ||= sizes() !== before || this.#usage.bareLayers.symmetricDifference(bareBefore).size > 0;
   }
 

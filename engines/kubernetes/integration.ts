@@ -110,6 +110,11 @@ export const kubernetesIntegration: Integration<typeof settings> = {
       const api = await connectToKubernetes(accessOf(given, pathOf));
       return (await import('./pod-setup.ts')).readPodSetup(api, instance, signal);
     },
+    async program(instance, signal) {
+      const { connectToKubernetes } = await import('../shared/kube-connect.ts');
+      const api = await connectToKubernetes(accessOf(given, pathOf));
+      return (await import('./pod-setup.ts')).readPodProgram(api, instance, signal);
+    },
     mayExec: ({ id }) => given.grantedNamespaces?.some((namespace) => id.startsWith(`${namespace}/`)) ?? true,
     logs: async (...request) => (await import('./queries.ts')).podLogsSince(accessOf(given, pathOf), ...request),
   }),

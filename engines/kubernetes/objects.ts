@@ -120,7 +120,11 @@ export interface Pod extends KubernetesObject {
     /** Derived by the agent: how long the pod's probes allow it to take to become ready. */
     readonly probesAllowMs?: number;
     readonly terminationGracePeriodSeconds?: number;
-    readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
+    readonly volumes?: readonly {
+      readonly name?: string;
+      readonly persistentVolumeClaim?: { readonly claimName: string };
+      readonly emptyDir?: { readonly sizeLimit?: string };
+    }[];
   };
   readonly status: {
     readonly phase?: string;

@@ -4,6 +4,7 @@ import {
   type ContainerFacts,
   type ContainerSetup,
   isHostCapability,
+  type ProgramSetup,
 } from '../../model/investigation/container-setup.ts';
 import type { HostAccess } from '../../model/refusals/host-control.ts';
 import { redactObjectSecrets } from '../../model/secrets/in-objects.ts';
@@ -126,6 +127,13 @@ export async function readPodSetup(
     containers: await Promise.all(containers.map((container) => factsOf(container, spec, dataOf))),
     ...podHostAccessOf(spec),
   };
+}
+
+/** The setup of a pod's main container. */
+export async function readPodProgram(...request: Parameters<typeof readPodSetup>): Promise<ProgramSetup> {
+  const { containers: [container] = [], files } = await readPodSetup(...request);
+  if (container === undefined) throw new Error('the pod has no container');
+  return { container, files: files.filter((file) => file.container === undefined) };
 }
 
 /** What a pod's containers may do to their node. */

@@ -105,7 +105,7 @@ function slimPod({ metadata, spec, status }: Pod): Pod {
       probesAllowMs: probeStartupAllowanceMs(spec.containers),
       containers: internByValue(slimContainers(spec.containers)),
       ...slimInitContainers(spec),
-      volumes: internByValue(spec.volumes?.filter((one) => one.persistentVolumeClaim !== undefined) ?? []),
+      volumes: internByValue(spec.volumes?.filter((one) => one.persistentVolumeClaim ?? one.emptyDir?.sizeLimit) ?? []),
     },
     status: {
       ...pick(status, 'phase', 'reason', 'message', 'podIP', 'hostIP'),

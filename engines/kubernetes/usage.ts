@@ -1,6 +1,6 @@
 import { totalLimitsOf } from '../../model/cluster/containers.ts';
 import type { EntityRef } from '../../model/entity.ts';
-import type { ActivityReading, MetricSample } from '../../model/observation.ts';
+import type { ActivityReading, MetricSample, ResourceReading } from '../../model/observation.ts';
 import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
 import { httpsUrlOf } from '../shared/kube-connect.ts';
 import { kubeDeadline } from '../shared/kube-latency.ts';
@@ -11,6 +11,7 @@ import { isConditionTrue, type KubeNode, type KubernetesObject, kubeIdOf } from 
 import type { PodWithReplicaSlot } from './pod-members.ts';
 import { parseQuantity } from './quantity.ts';
 import { isLayerBare, type LayerUsage, layerKey } from './state/layers.ts';
+import { type PodStorageStats, volumeReadingsOf } from './volume-readings.ts';
 import type { ClusterMeasurements } from './warnings.ts';
 
 export interface KubeUsageOptions {
@@ -39,12 +40,11 @@ interface Metrics extends KubernetesObject {
 /** The kubelet's summary response: https://kubernetes.io/docs/reference/instrumentation/node-metrics/ */
 interface Summary {
   readonly node: Stats & { readonly nodeName: string };
-  readonly pods?: readonly {
+  readonly pods?: readonly (PodStorageStats & {
     readonly podRef: Named & { readonly uid: string };
     readonly network?: { readonly rxBytes?: number; readonly txBytes?: number };
     readonly containers?: readonly Stats[] | null;
-    readonly volume?: readonly { pvcRef?: Named; time: string; availableBytes?: number; capacityBytes?: number }[];
-  }[];
+  })[];
 }
 type Named = { readonly name: string; readonly namespace: string };
 interface Stats {
@@ -79,6 +79,8 @@ export class KubeUsageReader {
   kubeletError: string | null = null;
   /** From the last read, the traffic of pods, and the CPU use of those without a limit. */
   activity: readonly ActivityReading[] = [];
+  /** From the last read, the usage of the pods' volumes. */
+  readings: readonly ResourceReading[] = [];
   readonly cpuLimits = new CpuLimitTracker();
   /** Per node with a busy container: when its throttling counters may be read next. */
   #countersDueAtMs = new Map<string, number>();
@@ -101,12 +103,13 @@ export class KubeUsageReader {
     nowMs: number,
   ): Promise<MetricSample[]> {
     const fromMetricsApi = await this.#queryMetricsApi();
-    const nodesWithPvcs = new Set(members.flatMap(({ pod: { spec } }) => (spec.volumes?.length ? spec.nodeName : [])));
+    const nodesWithVolumes = new Set(members.flatMap(({ pod }) => (hasLimitedStorage(pod) ? pod.spec.nodeName : [])));
     const summaries = await this.#queryKubelets(
-      fromMetricsApi === null ? nodes : nodes.filter((one) => nodesWithPvcs.has(kubeIdOf(one))),
+      fromMetricsApi === null ? nodes : nodes.filter((one) => nodesWithVolumes.has(kubeIdOf(one))),
       nowMs,
     );
     const uses = fromMetricsApi ?? summaries.flatMap(usesIn);
+    this.readings = readingsIn(summaries, members);
     await this.#trackCpuLimits(uses, members, nowMs);
     if (fromMetricsApi === null && summaries.length === 0) return [];
     const known = new Map<string, readonly [EntityRef, cores: number | null]>();
@@ -259,6 +262,17 @@ function usesIn({ node, pods = [] }: Summary): Use[] {
     })),
   });
   return [use(node.nodeName, [node]), ...pods.map(({ podRef, containers }) => use(nameOf(podRef), containers ?? []))];
+}
+
+const hasLimitedStorage = ({ spec }: PodWithReplicaSlot['pod']): boolean =>
+  Boolean(spec.volumes?.length) || spec.containers.some(({ resources }) => resources?.limits?.['ephemeral-storage']);
+
+function readingsIn(summaries: readonly Summary[], members: readonly PodWithReplicaSlot[]): ResourceReading[] {
+  const stats = new Map(summaries.flatMap(({ pods = [] }) => pods.map((one) => [nameOf(one.podRef), one] as const)));
+  return members.flatMap((member) => {
+    const own = stats.get(kubeIdOf(member.pod));
+    return own ? volumeReadingsOf(member, own) : [];
+  });
 }
 
 const trafficIn = ({ pods = [] }: Summary) =>

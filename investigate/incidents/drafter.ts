@@ -71,6 +71,34 @@ export class Drafter {
     }
   }
 
+  /** Sends one request that concerns no incident, within the same budgets. */
+  async answerAlone(
+    model: LanguageModel,
+    topic: string,
+    request: LanguageModelRequest,
+  ): Promise<LanguageModelResponse> {
+    const { consultant, store } = this.#parts;
+    const failure = (code: string) =>
+      ({ ok: false, code, message: '', model: consultant?.access.model ?? 'none' }) as const;
+    if (consultant === null) return failure('NO_MODEL');
+    const context = this.#parts.context();
+    const { nowMs: atMs } = context;
+    const allowed = consultant.allowance(
+      (what) => store.spentSince(atMs - dayMs, what),
+      consultant.access.ask.perQuestion,
+    );
+    if (typeof allowed === 'string') return failure(allowed);
+    if (consultant.whyUnaffordable(request, allowed) !== null) return failure('BUDGET_DAY');
+    const number = store.begin(topic, atMs, allowed);
+    if (number === null) return failure('BUDGET_NOT_KEPT');
+    const { reply, steps, spent } = await this.#askOnce(consultant, model, { ...request, tokensMax: allowed.tokens });
+    const looks = [{ ...briefAsToolResult(request.user), startMs: atMs, endMs: atMs }];
+    this.#keepTranscript(context, { id: topic }, number, { looks, steps, spent });
+    const promptTokens = sum(steps.map(({ inputTokens }) => inputTokens));
+    const usage = { model: consultant.access.model, promptTokens, completionTokens: spent.tokens - promptTokens };
+    return 'text' in reply ? { ok: true, reply: reply.text, ...usage } : failure(reply.problem);
+  }
+
   view(id: IncidentId, reader: ReadAccess): InvestigationView | null {
     const { context, store, consultant } = this.#parts;
     const recent = context().knowledge;
@@ -191,7 +219,7 @@ export class Drafter {
   /** Settles the reserved budget and stores the transcript, whose id it returns. */
   #keepTranscript(
     context: QueryContext,
-    { id: question }: Incident,
+    { id: question }: { readonly id: string },
     number: number,
     { looks, steps, spent }: Pick<InvestigationTranscript, 'looks' | 'steps'> & { readonly spent: LlmUsage },
   ): string {

@@ -26,7 +26,7 @@ const states: Readonly<Record<string, string>> = {
 const namesMax = 16;
 
 /** The kernel prints each word of 32 bits in little-endian order. */
-function addressOf(hex: string): string {
+export function addressOf(hex: string): string {
   const bytes = Buffer.from(hex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32();
   if (bytes.length === 4) return bytes.join('.');
   return new SocketAddress({ address: bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'), family: 'ipv6' }).address;

@@ -39,6 +39,11 @@ export interface ContainerFacts {
   readonly variables: readonly { readonly name: string; readonly value: string; readonly from?: string }[];
 }
 
+/** What the main program of an instance was started with. Its files are unredacted. */
+export interface ProgramSetup extends Pick<ContainerSetup, 'files'> {
+  readonly container: ContainerFacts;
+}
+
 /** A setup as the brief quotes it. Its files are redacted, and keep their lines. */
 export interface WorkloadSetup extends Pick<ContainerSetup, 'files' | 'tools'> {
   readonly containers: readonly ContainerFacts[];

@@ -6,10 +6,11 @@ export type LookName = (typeof lookNames)[number];
 export const isLookName = (name: string): name is LookName => lookNames.some((known) => known === name);
 
 /**
- * What an owner can list under `looks`: the inspections, and two permissions that widen them. `statements` lets
+ * What an owner can list under `looks`: the inspections, and three permissions that go further. `statements` lets
  * `sessions` read SQL text. `outside` lets `reach` resolve and connect to hosts that the agent does not watch.
+ * `certificates` lets the agent begin a TLS handshake with a container, to see when its certificate expires.
  */
-export const lookPermissions = [...lookNames, 'statements', 'outside'] as const;
+export const lookPermissions = [...lookNames, 'statements', 'outside', 'certificates'] as const;
 export type LookPermission = (typeof lookPermissions)[number];
 
 /** A cause comes before those that it can bring about: sessions that wait for a lock use up the connections. */
@@ -46,4 +47,6 @@ export interface CommandOutput {
   /** Both streams, unredacted. */
   readonly lines: readonly string[];
   readonly isCut: boolean;
+  /** The CPU time that it has used in the container. */
+  readonly cpuMs?: number;
 }

@@ -85,6 +85,7 @@ import { roleTexts } from './ko/roles.ts';
 import { routeTexts } from './ko/routes.ts';
 import { runbookTexts } from './ko/runbooks.ts';
 import { safeDefaultTexts } from './ko/safe-defaults.ts';
+import { samplingTexts } from './ko/sampling.ts';
 import { screenTexts } from './ko/screens.ts';
 import { screensReportTexts } from './ko/screens-report.ts';
 import { serviceTexts } from './ko/services.ts';
@@ -200,6 +201,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...safeDefaultTexts,
   ...screensReportTexts,
   ...runbookTexts,
+  ...samplingTexts,
   ...storesTexts,
   ...tuiTexts,
   ...tuiScreenTexts,

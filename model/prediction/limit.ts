@@ -36,3 +36,30 @@ export interface Share {
 export interface Consumer extends Share {
   readonly gained: number;
 }
+
+/** A limit that a program's settings, or its defaults, put on one of its resources. */
+export interface SettingLimit extends Limit {
+  /** One of `limitedResources`, or `metric` for a quantity that only the program's own metrics can show. */
+  readonly resource: string;
+  /** The program has this many threads without clients, and one more for each connection. */
+  readonly idleThreads?: number;
+  /** Its connections to other servers count too. */
+  readonly countsOutgoing?: true;
+}
+
+/** The resources whose limit may be a setting. */
+export const limitedResources = ['memory', 'connections', 'threads', 'descriptors', 'ports', 'disk'] as const;
+export type LimitedResource = (typeof limitedResources)[number];
+
+/** What one sample has shown of a resource. */
+export interface Measurement {
+  /** A key of `resourceKinds`. */
+  readonly resource: string;
+  readonly part: string | null;
+  /** For a certificate, the time at which it expires. */
+  readonly used: number;
+  /** The kernel's limit, or when a certificate is due for renewal. */
+  readonly limit: number | null;
+  /** Its largest holders. Absent if they were not counted this time. */
+  readonly shares?: readonly Share[];
+}

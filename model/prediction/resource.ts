@@ -16,6 +16,8 @@ export interface ResourceType {
   readonly advice: string;
   /** Its limit is only the threshold of a warning, for which its owner does not want to be woken. */
   readonly neverPages?: true;
+  /** A metric that is only named after a setting. It counts in the workloads that have that setting. */
+  readonly isLimitedBySetting?: true;
 }
 
 /**
@@ -67,6 +69,11 @@ export const resourceKinds = {
     noticeMs: 3 * dayMs,
     noun: phrase('connections'),
     advice: phrase('Find the client that keeps opening connections, and restart it; or add a connection pooler.'),
+  },
+  ports: {
+    ...leaked,
+    noun: phrase('connections to one server'),
+    advice: phrase('Look for code that opens a connection and never closes it, or never returns it to its pool.'),
   },
   disk: {
     ...kept,

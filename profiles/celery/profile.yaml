@@ -20,6 +20,13 @@ metrics:
   - { name: work.duration, from: celery_task_runtime_seconds_sum, per: celery_task_runtime_seconds_count, times: 1000 }
   - { name: work.duration, from: celery_task_duration_seconds_sum, per: celery_task_duration_seconds_count, times: 1000 }
   - { name: work.active, from: celery_worker_tasks_active }
+limits:
+  # A child is replaced there.
+  - resource: memory
+    kind: ceiling
+    settings: [--max-memory-per-child, CELERY_WORKER_MAX_MEMORY_PER_CHILD]
+    times: 1024
+    per: { settings: [--concurrency, -c, CELERY_WORKER_CONCURRENCY], default: cores }
 # Sources: "Troubleshooting" in the Celery FAQ, and the source of Celery 5.7.
 conditions:
   - id: celery-task-unregistered

@@ -22,3 +22,8 @@ calls:
     callee:
       name: [destination_workload, destination_service_name]
       namespace: [destination_workload_namespace, destination_service_namespace]
+limits:
+  - resource: connections
+    kind: cliff
+    programs: [envoy]
+    settings: [max_active_downstream_connections, global_downstream_max_connections, overload.global_downstream_max_connections]

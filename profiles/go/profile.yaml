@@ -5,6 +5,9 @@ recognize:
   metrics: [go_goroutines]
 exporter: { name: client_golang, shows: 'goroutines, connection pools and requests' }
 embedded: true
+limits:
+  # The collector works harder there, which holds back garbage but not a leak.
+  - { resource: memory, kind: unknown, settings: [GOMEMLIMIT] }
 # Sources: the packages runtime and database/sql, and dbstats_collector.go of client_golang.
 conditions:
   - id: go-panic

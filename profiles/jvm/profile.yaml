@@ -6,6 +6,10 @@ recognize:
   metrics: ['jvm_memory_.*']
 exporter: { name: the JMX exporter or Micrometer, shows: 'the heap, garbage collection, deadlocks and connection pools' }
 embedded: true
+limits:
+  # A healthy heap grows to its maximum, and so does one that leaks. Only the heap's own metrics tell them apart.
+  - { resource: memory, kind: unknown, settings: [-Xmx, MaxHeapSize] }
+  - { resource: threads, kind: unknown, programs: [tomcat, catalina.sh], settings: [maxThreads], default: 200, plus: 30 }
 resources:
   # G1 collects the old generation only if it holds garbage, so during a leak its size after collection stands still.
   - name: heap

@@ -4,6 +4,8 @@ recognize:
   images: ['(cp-)?kafka']
 # The same image also runs Connect and other clients, so it does not identify a broker.
 embedded: true
+limits:
+  - { resource: connections, kind: cliff, settings: [max.connections, KAFKA_MAX_CONNECTIONS, KAFKA_CFG_MAX_CONNECTIONS] }
 commands:
   probes:
     - name: kafka-produce

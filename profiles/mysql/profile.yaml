@@ -14,6 +14,22 @@ up: mysql_up
 metrics:
   # Tells consumers that wait for the database from those that are stuck by themselves.
   - { name: work.blocked, from: mysql_global_status_innodb_row_lock_current_waits }
+limits:
+  # MySQL 8 starts far more threads of its own than MariaDB.
+  - resource: connections
+    kind: cliff
+    programs: ['.*mariadb.*']
+    settings: [max_connections]
+    default: 151
+    idleThreads: 8
+    files: [/etc/my.cnf, /etc/my.cnf.d, /etc/mysql, /opt/bitnami/mariadb/conf]
+  - resource: connections
+    kind: cliff
+    settings: [max_connections]
+    default: 151
+    idleThreads: 36
+    files: [/etc/my.cnf, /etc/my.cnf.d, /etc/mysql, /opt/bitnami/mysql/conf]
+  - { resource: memory, kind: ceiling, settings: [innodb_buffer_pool_size], default: 134217728 }
 resources:
   - { name: connections, used: mysql_global_status_threads_connected, limit: mysql_global_variables_max_connections }
   - name: memory

@@ -16,6 +16,14 @@ requests:
 metrics:
   # Without the exporter's own request.
   - { name: work.active, from: nginx_connections_writing, minus: 1 }
+limits:
+  - resource: connections
+    kind: cliff
+    settings: [worker_connections]
+    default: 512
+    per: { settings: [worker_processes], default: 1 }
+    countsOutgoing: true
+    files: [/etc/nginx/nginx.conf, /usr/local/openresty/nginx/conf/nginx.conf, /opt/bitnami/nginx/conf/nginx.conf]
 # Sources: the messages of nginx 1.22.
 conditions:
   - id: nginx-upstream-unreachable

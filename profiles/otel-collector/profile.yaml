@@ -14,3 +14,6 @@ slis:
   - name: otelcol_exporter_sent_log_records_total
     good: [{ from: 'otelcol_exporter_sent_log_records(_total)?' }]
     failed: [{ from: 'otelcol_exporter_(send|enqueue)_failed_log_records(_total)?' }]
+limits:
+  # The memory limiter refuses data from four fifths of its limit on, unless `spike_limit_mib` says otherwise.
+  - { resource: memory, kind: cliff, programs: ['opentelemetry-collector.*', 'otelcol.*'], settings: [limit_mib], times: 838860 }

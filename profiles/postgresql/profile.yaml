@@ -29,6 +29,21 @@ metrics:
     while:
       - { from: pg_locks_count, where: { mode: (accessexclusive|exclusive|sharerowexclusive|share)lock }, above: 0 }
       - { from: pg_stat_activity_max_tx_duration, where: { state: active }, above: 2 }
+limits:
+  - resource: connections
+    kind: cliff
+    settings: [max_connections, -N, POSTGRESQL_MAX_CONNECTIONS]
+    default: 100
+    # By default, three are kept for superusers.
+    plus: -3
+    idleThreads: 6
+    files:
+      - /etc/postgresql
+      - /opt/bitnami/postgresql/conf
+      - $PGDATA/postgresql.conf
+      - $PGDATA/postgresql.auto.conf
+  # A number without a unit counts pages.
+  - { resource: memory, kind: ceiling, settings: [shared_buffers, -B], times: 8192, default: 16384 }
 resources:
   - name: connections
     used: pg_stat_activity_count

@@ -11,6 +11,23 @@ concurrency:
   - { command: uwsgi, settings: [--threads, UWSGI_THREADS], default: 1 }
 exporter: { name: prometheus_client, shows: 'open files and requests' }
 embedded: true
+limits:
+  - resource: connections
+    kind: cliff
+    programs: [gunicorn]
+    settings: [--worker-connections]
+    per: { settings: [--workers, -w, WEB_CONCURRENCY], default: 1 }
+  - resource: connections
+    kind: cliff
+    settings: [--limit-concurrency, UVICORN_LIMIT_CONCURRENCY]
+    per: { settings: [--workers, WEB_CONCURRENCY], default: 1 }
+  # A worker is replaced there.
+  - resource: memory
+    kind: ceiling
+    programs: [uwsgi]
+    settings: [--reload-on-rss, UWSGI_RELOAD_ON_RSS]
+    times: 1048576
+    per: { settings: [--processes, --workers, -p, UWSGI_PROCESSES], default: 1 }
 # Sources: the Gunicorn FAQ, and "Error Messages" in the SQLAlchemy manual.
 conditions:
   - id: python-worker-timeout

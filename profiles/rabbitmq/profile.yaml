@@ -25,6 +25,10 @@ recognize:
   logs: ['^\S+ \S+ \[\w+\] <\d+\.\d+\.\d+> .{0,40}(AMQP connection|RabbitMQ|resource limit alarm)']
 exporter: { name: the rabbitmq_prometheus plugin, shows: 'queue depths, consumers, and memory and disk alarms' }
 holdsData: true
+limits:
+  # Publishers are blocked there.
+  - { resource: memory, kind: cliff, settings: [vm_memory_high_watermark.absolute], files: [/etc/rabbitmq] }
+  - { resource: connections, kind: cliff, settings: [connection_max] }
 resources:
   - { name: descriptors, used: rabbitmq_process_open_fds, limit: rabbitmq_process_max_fds }
 # Sources: "Troubleshooting Guidance" and "Channels" in the RabbitMQ manual, and metrics.md of rabbitmq_prometheus.

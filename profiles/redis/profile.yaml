@@ -23,6 +23,18 @@ absentWhenZero: [redis_key_size]
 requests:
   protocol: redis
   counters: [redis_commands_processed_total]
+limits:
+  - { resource: connections, kind: cliff, settings: [maxclients], default: 10000 }
+  - resource: memory
+    kind: ceiling
+    settings: [maxmemory]
+    when: { settings: [maxmemory-policy], is: allkeys-.* }
+  # It evicts only the keys that have a TTL, and refuses writes if there are none.
+  - resource: memory
+    kind: unknown
+    settings: [maxmemory]
+    when: { settings: [maxmemory-policy], is: volatile-.* }
+  - { resource: memory, kind: cliff, settings: [maxmemory] }
 resources:
   - { name: memory, role: ceiling, used: redis_memory_used_bytes, limit: redis_memory_max_bytes }
   # Otherwise Redis evicts keys at its ceiling. A volatile policy evicts only those that have a TTL.

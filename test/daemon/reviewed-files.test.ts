@@ -56,7 +56,7 @@ test('a running agent follows the acceptance of a repair, a broken file, and a c
 });
 
 test('the journal records once who accepted a role', async () => {
-  const [{ hash } = expect.unreachable()] = reviewedTextsOf({ roles: { worker: 'worker' } });
+  const [{ hash } = expect.unreachable()] = reviewedTextsOf({ roles: { worker: 'worker' }, stateDir: '/nowhere' });
   const signature = JSON.stringify({ ...accepted.accepted, hash });
   const keys = `roles: { worker: worker, db: storage }, accepted: { "role:worker": ${signature}, "role:db": ${signature} }`;
   const lab = await startDaemonLab('[{ kind: toy, workers: 2 }]', kinds, 0, { keys });

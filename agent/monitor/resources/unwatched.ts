@@ -1,16 +1,9 @@
-import type { Statement } from '../../../model/statement.ts';
+import { describeGaps, type Unwatched } from '../../../model/prediction/unwatched.ts';
+import { indexInventory } from '../inventory-index.ts';
 import type { Monitor } from '../monitor.ts';
 
-/** Resources that are not watched for one reason. */
-export interface Unwatched {
-  /** Keys of `resourceKinds`. */
-  readonly resources: readonly string[];
-  readonly workloadIds: readonly string[];
-  /** A whole sentence that names the resources, the workloads, the reason and the next step. */
-  readonly text: Statement;
-}
-
-/** What can run out in the running workloads without a warning. */
-export function unwatchedResources(_monitor: Monitor): Unwatched[] {
-  return [];
+/** What can run out in the present workloads without a warning. */
+export function unwatchedResources({ inventory, quantities }: Monitor): Unwatched[] {
+  const isListed = (id: string) => inventory !== null && indexInventory(inventory).workloads.has(id);
+  return describeGaps(new Map(quantities.gaps.entries().filter(([id]) => isListed(id))));
 }

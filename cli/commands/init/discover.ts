@@ -91,7 +91,7 @@ export async function discover(
     io.nowMs(),
     { clusterId, profiles },
   );
-  const stack = discoverStack(joined, profiles);
+  const stack = discoverStack(joined, profiles, options.looks === true ? lookPermissions : undefined);
   return {
     scans: scans
       .map((scan, index) => ({

@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path';
 import type { Config } from '../../../config/config.ts';
 import { deleteInYaml, setInYaml } from '../../../config/edit-yaml.ts';
 import { parseProfile, profileFilesIn } from '../../../config/profile-files.ts';
+import { reviewableProfileFiles } from '../../../config/reviewed-texts.ts';
 import { t } from '../../../model/messages/language.ts';
 import { whyNotFaithful } from '../../../model/refusals/shown-text.ts';
 import { CliError, exitCodes } from '../../io.ts';
@@ -31,9 +32,8 @@ function validProfile(text: string, file: string) {
   return parsed.value;
 }
 
-export const listDraftedProfiles = ({ profiles = [] }: Config): ProfileItem[] =>
-  profiles
-    .flatMap(profileFilesIn)
+export const listDraftedProfiles = (config: Config): ProfileItem[] =>
+  reviewableProfileFiles(config)
     .sort()
     .flatMap((file) => {
       const text = readUserFile(file);

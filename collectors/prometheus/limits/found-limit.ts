@@ -5,10 +5,10 @@ import { type ResourceType, resourceType } from '../../../model/prediction/resou
 export interface FoundLimit {
   /** The metric or the alert rule by which its owner knows it. */
   readonly name: string;
-  readonly origin: 'names' | 'rule';
+  readonly origin: 'names' | 'rule' | 'setting';
   /** The nouns that a pair of names shares. */
   readonly subject?: string;
-  /** PromQL; the name of a metric if the origin is `names`. */
+  /** PromQL; the name of a metric unless the origin is `rule`. */
   readonly value: string;
   readonly limit: string | number;
   /**
@@ -23,16 +23,6 @@ export interface FoundLimit {
 }
 
 export const keyOfLimit = ({ name, value, limit }: FoundLimit): string => `${name} ${value} ${limit}`;
-
-/** The words of a metric's name, in lower case and without a plural's `s`. */
-export const wordsOfMetric = (name: string): string[] =>
-  name
-    .replace(/([a-z])([A-Z])/g, '$1_$2')
-    .toLowerCase()
-    .replace(/_in_(use|flight)/g, '_in$1')
-    .replace(/_(max(?!imum)|num(?!ber))(?=[a-z]{3})/g, '_$1_')
-    .split(/[_:]+/)
-    .map((word) => word.replace(/(?<=ss)es$|(?<![su])s$/, ''));
 
 /** Times, rates and levels of activity are not used up. A cache is meant to fill, and so is a heap between collections. */
 export const neverRunsOut =

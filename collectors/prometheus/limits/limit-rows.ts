@@ -1,7 +1,8 @@
+import { wordsOfName } from '../../../model/prediction/name-words.ts';
 import { sum } from '../../../model/statistics.ts';
 import { joiner, placeOfSeries, type SeriesSteps, type UsageRow } from '../resources/usage-rows.ts';
 import type { SeriesEntityLookups } from '../series-entities.ts';
-import { type FoundLimit, wordsOfMetric } from './found-limit.ts';
+import type { FoundLimit } from './found-limit.ts';
 import { fillsByDesign } from './limits-by-name.ts';
 
 export const seriesPerLimitMax = 500;
@@ -71,7 +72,7 @@ export class LimitRows {
 }
 
 export function isUsage({ labels }: Pick<SeriesSteps, 'labels'>): boolean {
-  const words = kindLabels.flatMap((label) => wordsOfMetric(labels[label] ?? '')).join(' ');
+  const words = kindLabels.flatMap((label) => wordsOfName(labels[label] ?? '')).join(' ');
   return !fillsByDesign.test(words) && !/\b(heap|free|available|total|max)\b/.test(words);
 }
 

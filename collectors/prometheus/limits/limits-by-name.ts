@@ -1,6 +1,7 @@
 import type { Profile } from '../../../config/profile.ts';
+import { wordsOfName } from '../../../model/prediction/name-words.ts';
 import { resourceMetricsOf, termsOf } from '../resources/usage-rows.ts';
-import { connectionWord, type FoundLimit, foundType, neverRunsOut, wordsOfMetric } from './found-limit.ts';
+import { connectionWord, type FoundLimit, foundType, neverRunsOut } from './found-limit.ts';
 
 /** In each list, the word that says it best comes first. */
 const limitWords = ['limit', 'quota', 'capacity', 'max', 'maximum', 'total', 'size'];
@@ -25,7 +26,7 @@ interface Name {
 }
 
 function parse(metric: string): Name {
-  const [program = '', ...words] = wordsOfMetric(metric);
+  const [program = '', ...words] = wordsOfName(metric);
   const nouns = words
     .map((word) => (connectionWord.test(word) ? 'connection' : word === 'mem' ? 'memory' : word))
     .filter((word) => !roleWords.has(word));

@@ -1,10 +1,11 @@
 import { alertSeverityOf } from '../../../model/alerts/alertmanager-alert.ts';
+import { wordsOfName } from '../../../model/prediction/name-words.ts';
 import { resourceKindOf } from '../../../model/prediction/resource.ts';
 import { type AlertRule, comparisonOf } from '../alert-rules.ts';
 import { confinePromql } from '../confine-query.ts';
 import { promqlSelectorsIn } from '../promql-selectors.ts';
 import { promqlNodesOf, textOf } from '../promql-syntax.ts';
-import { type FoundLimit, foundType, neverRunsOut, wordsOfMetric } from './found-limit.ts';
+import { type FoundLimit, foundType, neverRunsOut } from './found-limit.ts';
 import { namesLimit } from './limits-by-name.ts';
 
 const expressionCharsMax = 2_000;
@@ -52,7 +53,7 @@ function limitOfRule({ name, query, labels }: AlertRule): FoundLimit | [] {
   if (sides === null || !isLevel(`${sides.value} > ${sides.limit}`)) return [];
   const { value, rises, filter } = sides;
   const [metric] = metricsIn(value).sort((a, b) => Number(namesLimit(a)) - Number(namesLimit(b)));
-  const words = metricsIn(value).flatMap(wordsOfMetric).join(' ');
+  const words = metricsIn(value).flatMap(wordsOfName).join(' ');
   const threshold = Number(sides.limit);
   if (metric === undefined || neverRunsOut.test(words) || (rises ? threshold <= 0 : countsMembers.test(words)))
     return [];

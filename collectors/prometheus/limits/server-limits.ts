@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { SteppedTimeRange } from '../../../agent/ports.ts';
 import { hasSameItems } from '../../../model/collections/same-data.ts';
 import { t } from '../../../model/messages/language.ts';
+import type { SettingLimit } from '../../../model/prediction/limit.ts';
 import { dayMs, hourMs, minuteMs } from '../../../model/time.ts';
 import { readAlertRules } from '../alert-rules.ts';
 import { allMetricsOf, metricCatalogOf } from '../catalog.ts';
@@ -15,6 +16,7 @@ import { type FoundLimit, keyOfLimit } from './found-limit.ts';
 import { LimitRows, seriesPerLimitMax } from './limit-rows.ts';
 import { limitsByName } from './limits-by-name.ts';
 import { limitsByRule, metricsIn } from './limits-by-rule.ts';
+import { limitsBySetting } from './limits-by-setting.ts';
 
 /** Reads the steps of the caller's request, or those of `range`. Null if the query failed. */
 export type StepReader = (
@@ -36,11 +38,12 @@ const rulesEveryMs = 5 * minuteMs;
 const metadata = z.record(z.string(), z.array(z.object({ type: z.string(), help: z.string() })));
 const describesPeak = /observed|\bseen\b|peak|highest|high.?water|so far|since|\bever\b/i;
 
-/** Finds limits in a server's metric names and alert rules, and reads a bounded number of them. */
+/** Finds limits in a server's metric names, in its alert rules and in the workloads' settings, and reads a bounded number of them. */
 export class ServerLimits {
   readonly #source: PrometheusSource;
   #candidates = new Map<string, Candidate>();
   #metrics: readonly string[] = [];
+  #settings: readonly SettingLimit[] = [];
   #ofRules: readonly FoundLimit[] = [];
   #rulesAtMs = -Infinity;
 
@@ -94,17 +97,19 @@ export class ServerLimits {
 
   async #refresh(nowMs: number, signal: AbortSignal): Promise<void> {
     const source = this.#source;
+    const settings = source.metricSettings?.() ?? [];
     // A replay's report compares the agent with these rules, so it must not be told of them.
     if (!source.past?.steps && Math.abs(nowMs - this.#rulesAtMs) >= rulesEveryMs) {
       this.#rulesAtMs = nowMs;
       const rules = await readAlertRules(source, signal);
       // Many compatible servers have no rules API.
       if (rules.ok) this.#ofRules = limitsByRule(rules.found);
-    } else if (hasSameItems(this.#metrics, allMetricsOf(source))) return;
+    } else if (hasSameItems(this.#metrics, allMetricsOf(source)) && hasSameItems(this.#settings, settings)) return;
     this.#metrics = allMetricsOf(source);
+    this.#settings = settings;
     const before = this.#candidates;
     this.#candidates = new Map();
-    for (const found of unknownLimits(source, this.#ofRules)) {
+    for (const found of unknownLimits(source, this.#ofRules, settings)) {
       const fresh = { rows: new LimitRows(found), state: 'waiting', triedAtMs: 0, isSurveyed: false } as const;
       this.#candidates.set(keyOfLimit(found), before.get(keyOfLimit(found)) ?? fresh);
     }
@@ -141,7 +146,11 @@ export class ServerLimits {
 }
 
 /** Leaves out what is predicted or judged already, such as the depth of a known queue. */
-function unknownLimits(source: PrometheusSource, ofRules: readonly FoundLimit[]): FoundLimit[] {
+function unknownLimits(
+  source: PrometheusSource,
+  ofRules: readonly FoundLimit[],
+  settings: readonly SettingLimit[],
+): FoundLimit[] {
   const { resources = [], queues = [] } = source;
   const declared = new Set(
     [...resources.map(({ used }) => used), ...queues.map(({ depth }) => depth)].flatMap(metricsIn),
@@ -158,7 +167,13 @@ function unknownLimits(source: PrometheusSource, ofRules: readonly FoundLimit[])
     const repeats = metrics.length > 1 && metrics.every((metric) => predicted.has(metric));
     return !repeats && !metrics.every((metric) => judged.has(metric));
   };
-  return [...pairs, ...ofRules.filter(isNew)];
+  const ruled = ofRules.filter(isNew);
+  const isLimited = (metric: string) =>
+    predicted.has(metric) ||
+    resources.some(({ used }) => used === metric) ||
+    ruled.some(({ value }) => value === metric);
+  const ofSettings = limitsBySetting(allMetricsOf(source), settings).filter(({ value }) => !isLimited(value));
+  return [...pairs, ...ruled, ...ofSettings];
 }
 
 async function isPeakOrCounter(source: PrometheusSource, metric: string, signal: AbortSignal): Promise<boolean> {

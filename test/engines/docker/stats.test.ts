@@ -41,10 +41,13 @@ test('leaves out active file pages too, which the kernel reclaims before it kill
   expect(sampleOf('memory.usage', frame({ usage: 80 * MiB, inactive }))).toBe(14 * MiB);
 });
 
-test('threads are a resource only under a pids limit', () => {
+test('threads are a resource with or without a pids limit', () => {
   const limitsOf = (limit: number) =>
     containerStatsToReadings('w', { ...frame({}), pids_stats: { current: 7, limit } }).map((reading) => reading.limit);
-  expect([limitsOf(64), limitsOf(2 ** 64)]).toEqual([[null, 64], [null]]);
+  expect([limitsOf(64), limitsOf(2 ** 64)]).toEqual([
+    [null, 64],
+    [null, null],
+  ]);
 });
 
 test('adds up errors and drops of both directions', () => {
