@@ -65,20 +65,22 @@ export function findLimits(rules: readonly LimitRule[], surroundings: Surroundin
 
 function named(settings: readonly Setting[], names: readonly string[]): Setting[] {
   const keys = names.map(settingKey);
-  // The `-c` of a shell is followed by a command.
-  const isOfShell = ({ name, value }: Setting) => name === '-c' && amountOf(value) === null;
-  return settings.filter((setting) => keys.includes(settingKey(setting.name)) && !isOfShell(setting));
+  return settings.filter(({ name }) => keys.includes(settingKey(name)));
 }
+
+/** A letter without a number belongs to another command of the same script, as in `sh -c` or `initdb -N`. */
+const amountsNamed = (settings: readonly Setting[], names: readonly string[]): Setting[] =>
+  named(settings, names).filter(({ name, value }) => !/^-\w$/.test(name) || /^\d/.test(value));
 
 function limitBy(rule: LimitRule & Pick<SettingLimit, 'kind'>, surroundings: Surroundings): SettingLimit | null {
   const { resource, times, plus, per, lowest, idleThreads, countsOutgoing, profile } = rule;
   const { settings, cores, hasReadFiles } = surroundings;
   const amount = (setting: Setting) => amountOf(setting.value, times) ?? Infinity;
-  const given = named(settings, rule.settings);
+  const given = amountsNamed(settings, rule.settings);
   const set = (lowest ? given.toSorted((a, b) => amount(b) - amount(a)) : given).at(-1);
   // A value such as 0, -1 or an unknown variable does not bring the default back.
   const each = set === undefined ? (rule.default ?? Infinity) * times : amount(set);
-  const processes = per ? (named(settings, per.settings).at(-1)?.value ?? String(per.default)) : '1';
+  const processes = per ? (amountsNamed(settings, per.settings).at(-1)?.value ?? String(per.default)) : '1';
   const value = each * (amountOf(processes) ?? Math.max(1, Math.ceil(cores))) + plus;
   if (!Number.isFinite(value) || value <= 0) return null;
   const kind = set === undefined && !hasReadFiles && rule.kind === 'cliff' ? 'unknown' : rule.kind;

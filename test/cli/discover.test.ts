@@ -92,6 +92,16 @@ test('init declares the queue, and extends a preset', async () => {
   expect((await bench.run('scan --config out/homeostat.yaml')).stdout).toMatch(/^No findings\. Services: 5/);
 });
 
+test('init lists the resources that are not watched, unless it allows the looks that sample them', async () => {
+  const unwatchedWith = async (flags: string) => {
+    const { blindSpots } = JSON.parse((await benchWith(shop).run(`${init} ${flags}-o json`)).stdout);
+    return blindSpots.filter(({ kind }: { kind: string }) => kind === 'resources');
+  };
+  const lacking = ['processes', 'connections', 'space'];
+  expect(await unwatchedWith('')).toMatchObject(lacking.map((look) => ({ advice: expect.stringContaining(look) })));
+  expect(await unwatchedWith('--looks ')).toEqual([]);
+});
+
 test('init and doctor list every service whose work is not measured', async () => {
   const idle = Array.from({ length: 12 }, (_, n) => `cron${n}`).sort();
   const bench = benchWith([...shop, ...idle.map((name) => service(name, 'app'))]);

@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from 'vitest';
 import { patchOfStep } from '../../agent/plan/model/tool-steps.ts';
+import type { LanguageModel } from '../../agent/ports.ts';
 import { type ScriptedLlmTurn, startStreamingOpenAi } from '../fixtures/openai/streaming-openai.ts';
 import { parseLlmConfig } from '../llm/fixture.ts';
 import { investigatingRun, numberOf, startEntryIn } from './drafting.ts';
@@ -86,4 +87,14 @@ test.each([
   ['web', 'a=b', { code: 'PATCH_INVALID' }],
 ])('a patch of %s with %s is checked against what was shown', (object, set, expected) => {
   expect(patchOfStep({ object, set: [set] }, [{ kind: 'resource', id: 'Service/shop/web' }])).toMatchObject(expected);
+});
+
+test('a request without an incident counts toward the day’s budget, and is not sent once that is spent', async () => {
+  const { investigations } = drafting([says()], { ask: { perDay: { steps: 1 } } });
+  const usage = { model: 'm', promptTokens: 40, completionTokens: 2 };
+  const model: LanguageModel = { ask: (_, done) => done({ ok: true, reply: '{}', ...usage }) };
+  const request = { system: 'a', user: 'b', replySchema: {}, timeoutMs: 1_000, maxCompletionTokens: 100 };
+  expect(await investigations.askAlone(model, 'a limit', request)).toMatchObject({ ok: true, reply: '{}' });
+  expect(investigations.store.usedSince(0)).toMatchObject({ steps: 1, tokens: 42 });
+  expect(await investigations.askAlone(model, 'a limit', request)).toMatchObject({ ok: false, code: 'BUDGET_DAY' });
 });

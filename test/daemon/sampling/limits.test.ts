@@ -36,6 +36,7 @@ const nginxFile = '/etc/nginx/nginx.conf';
 
 test.each<[string, Given, string, number, string, string]>([
   ['postgres', {}, 'connections', 97, 'cliff', 'default'],
+  ['sh -c initdb -N >/dev/null; exec postgres', {}, 'connections', 97, 'cliff', 'default'],
   ['postgres -c max_connections=40', {}, 'connections', 37, 'cliff', 'argument'],
   ['postgres -c shared_buffers=64MB', {}, 'memory', 64 * MiB, 'ceiling', 'argument'],
   [
