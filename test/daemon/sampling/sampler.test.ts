@@ -14,6 +14,7 @@ import { setInYaml } from '../../../config/edit-yaml.ts';
 import { LimitDrafts } from '../../../daemon/sampling/limit-drafts.ts';
 import { LimitQuestions } from '../../../daemon/sampling/limit-questions.ts';
 import { isValidObservation } from '../../../daemon/validate-observations.ts';
+import type { ResourceReading } from '../../../model/observation.ts';
 import { resourceType } from '../../../model/prediction/resource.ts';
 import { type Container, sampledStack, startMs } from './fixture.ts';
 
@@ -28,11 +29,11 @@ const steady = (count: number): Container[] =>
 type Stack = ReturnType<typeof sampledStack>;
 const readingsOf = ({ monitor }: Stack, name: string) =>
   monitor.resources.flatMap(({ reading }) => (reading.type.name === name ? reading : []));
-const readingOf = (stack: Stack, id: string, name: string, used: number, limit: number | null = null) =>
-  ({
-    ...{ kind: 'resource', source: 'docker', observedAtMs: stack.state.nowMs, entity: { kind: 'instance', id } },
-    ...{ type: resourceType(name), part: null, role: 'usage', used, limit },
-  }) as const;
+function readingOf(stack: Stack, id: string, name: string, used: number, limit: number | null = null): ResourceReading {
+  const [entity, observedAtMs] = [{ kind: 'instance', id } as const, stack.state.nowMs];
+  const type = resourceType(name);
+  return { kind: 'resource', source: 'docker', observedAtMs, entity, type, part: null, role: 'usage', used, limit };
+}
 
 function tempFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'homeostat-sampling-'));
