@@ -1,10 +1,12 @@
 import type { AgentState } from '../agent/agent-state.ts';
 import { supportedHorizonMs } from '../agent/analyze/predict/resources/tracks.ts';
+import { unwatchedResources } from '../agent/monitor/resources/unwatched.ts';
+import { renderForDisplay } from '../model/messages/render.ts';
 import { secondMs } from '../model/time.ts';
 import type { AgentStatus } from '../views/agent-api.ts';
 import { applicationsView } from '../views/work/charts.ts';
 
-type MeasuredStatus = Pick<AgentStatus, 'applications' | 'predictionHorizonMs'>;
+type MeasuredStatus = Pick<AgentStatus, 'applications' | 'predictionHorizonMs' | 'notWatched'>;
 
 const latest = new WeakMap<AgentState, { readonly second: number; readonly status: MeasuredStatus }>();
 
@@ -14,9 +16,11 @@ export function measuredStatusOf(agent: AgentState, nowMs: number): MeasuredStat
   const [known, second] = [latest.get(agent), Math.floor(nowMs / secondMs)];
   if (known?.second === second) return known.status;
   const predictionHorizonMs = supportedHorizonMs(agent.analysis.resources);
+  const notWatched = renderForDisplay(unwatchedResources(agent.monitor));
   const status = {
     applications: applicationsView(agent.monitor, nowMs),
     ...(predictionHorizonMs > 0 && { predictionHorizonMs }),
+    ...(notWatched.length > 0 && { notWatched }),
   };
   latest.set(agent, { second, status });
   return status;

@@ -19,6 +19,14 @@ export interface DroppedJobs {
   readonly count: number;
 }
 
+export interface GrowthAfterPlan {
+  /** It is `unknown` if the growth was too slow to show again during verification. */
+  readonly course: 'stopped' | 'goes-on' | 'unknown';
+  readonly why: Statement;
+  /** What the owner must fix at its source, if the leak has returned now or before. */
+  readonly defect?: Statement;
+}
+
 /** The verification result of one decision. If nothing was measured it is `inconclusive`, never `succeeded`. */
 export interface Outcome {
   readonly type: 'outcome';
@@ -38,6 +46,8 @@ export interface Outcome {
   readonly experiment?: ExperimentResult;
   /** The plan's commands made waiting jobs vanish. Its result is then never `succeeded`. */
   readonly dropped?: readonly DroppedJobs[];
+  /** For a plan that prevents a failure: what became of the growth. The `why` of a success says it too. */
+  readonly growth?: GrowthAfterPlan;
   readonly saidWas: readonly PredictionCheck[];
   readonly why: Statement;
 }

@@ -240,6 +240,18 @@ export interface Prevention {
   readonly isQueried: boolean;
   readonly usedRatio: number;
   readonly leftMs: number;
+  /** Older journals lack it, and the fields below. */
+  readonly limit?: number;
+  /** The share of the limit that the growth took per ms. */
+  readonly ratioPerMs?: number;
+  /** How long verification watches whether the growth returns. Absent if that could not show so soon. */
+  readonly watchMs?: number;
+  /** The workload of the entity, whose replacement has another id on some engines. */
+  readonly workloadId?: string;
+  /** Only the language model says that work fails at this limit. */
+  readonly isCliffUnreviewed?: true;
+  /** The same growth was ended by force before. */
+  readonly recurs?: true;
 }
 
 /** One plan for one incident. The hash covers everything that an approver agrees to. */

@@ -11,9 +11,11 @@ import type { CommandRequest, CommandResult, LiveGroups } from '../model/command
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
 import type { EntityIdentity, Inventory } from '../model/inventory.ts';
+import type { Rendered } from '../model/messages/render.ts';
 import type { Observation } from '../model/observation.ts';
 import type { Operator } from '../model/plans/approval.ts';
 import type { Brief } from '../model/plans/brief.ts';
+import type { Unwatched } from '../model/prediction/unwatched.ts';
 import type { JournalRow } from '../model/record.ts';
 import type { MeasuredCluster } from '../model/simulation/measured-cluster.ts';
 import type { WhatIf } from '../model/simulation/risk.ts';
@@ -117,6 +119,8 @@ export interface AgentStatus {
   readonly applications?: readonly ApplicationWork[];
   /** How far ahead the history of most resources lets a failure be predicted. Absent if none is watched. */
   readonly predictionHorizonMs?: number;
+  /** What can run out without a warning. */
+  readonly notWatched?: readonly Rendered<Unwatched>[];
   /** What is wrong with this agent process itself, the most severe first. Absent if nothing is. */
   readonly problems?: readonly OwnProblem[];
   /** Warnings about problems that have no impact yet, such as a disk that may fail. Absent if there are none. */

@@ -14,14 +14,16 @@ export interface EvidenceRow {
 /** A plan's row of the guard's table, in a few lines; null if the verdict has none. */
 export function evidenceRowOf({ evidence, wouldRunAlone }: Rendered<Verdict>): EvidenceRow | null {
   if (evidence === undefined) return null;
-  const { kind, conditions } = evidence;
+  const { kind, conditions, isPrevention } = evidence;
   const unmet = conditions
     .filter(({ holds }) => !holds)
     .map(({ name, why, isUnobserved }) => (isUnobserved ? t`${name} (not observed): ${why}` : `${name}: ${why}`));
   const ofProof = unmet.length === 0 ? t`${kind} is proven` : t`${kind} is not proven`;
   const ofTrial =
     unmet.length === 0 ? t`none is needed for a bounded trial` : t`none, and it is no bounded trial either`;
-  const state = kind === 'trial' ? ofTrial : ofProof;
+  const ofPrevention =
+    unmet.length === 0 ? t`it prevents a predicted failure` : t`it may not prevent the failure alone`;
+  const state = isPrevention ? ofPrevention : kind === 'trial' ? ofTrial : ofProof;
   return {
     state: wouldRunAlone ? t`${state}; ${wouldRunAlone.preset} would have run this alone` : state,
     met: conditions.flatMap(({ name, holds }) => (holds ? name : [])).join(', '),

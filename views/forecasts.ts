@@ -1,6 +1,7 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { t } from '../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../model/messages/render.ts';
+import type { Unwatched } from '../model/prediction/unwatched.ts';
 import type { WhatIfResult } from '../model/simulation/risk.ts';
 import { durationText, percentText } from '../model/text.ts';
 import {
@@ -24,6 +25,8 @@ export interface ForecastsView {
   readonly breaksNext: readonly UpcomingFailure[];
   /** How far ahead the history lets a failure be predicted. Only a running agent knows it. */
   readonly horizonMs?: number | undefined;
+  /** What can run out without a warning. Only a running agent knows it. */
+  readonly notWatched?: readonly Rendered<Unwatched>[] | undefined;
   readonly forecasts: readonly ActiveForecast[];
   readonly predictions: readonly ActiveFailurePrediction[];
   /** Absent if no workload has capacity planning. */

@@ -33,6 +33,7 @@ import { diskModelCard } from './predict/failure/disk-model-card.ts';
 import type { FailureModel } from './predict/failure/failure-model.ts';
 import { scoreFailurePredictions } from './predict/failure/score-predictions.ts';
 import { recalibrate } from './predict/resources/tracks.ts';
+import { noteTreatments } from './predict/resources/treatments.ts';
 import { acceptedSignalFilter, endRecoveredAcceptances } from './recovery/accepted-levels.ts';
 import { acceptSteadyShifts } from './recovery/steady-shift.ts';
 import { type AnalysisResult, activeSignals, analyze, analyzePushedTelemetry } from './run-detectors.ts';
@@ -79,6 +80,7 @@ export function findIncidents(
   agent.pushed.exclusions = buildBaselineExclusions(registry, agent.knowledge, 'pushed', nowMs);
   agent.analysis.security.endAccepted(agent.knowledge);
   recalibrate(agent.analysis.resources, agent.knowledge.predictionsScored);
+  noteTreatments(agent.analysis.resources, agent.knowledge);
   const found = analyze(agent.analysis, agent.monitor, slos, nowMs, requested, derived);
   agent.analysis.slos = found.slos;
   recordResult(agent, log, 'engine', found);

@@ -206,8 +206,10 @@ export function createExecutions(): Executions {
       ![...awaited].some((call) => call.startsWith(`${id}.`) && unanswered.get(call)?.state !== 'unknown'),
     isOnlyWatching(id) {
       const { plan, watch } = running.get(id) ?? {};
+      if (watch?.heldSinceMs == null || plan?.kind !== 'remediation') return false;
+      // All that such a prevention has to undo is its temporary replica.
       return (
-        watch?.heldSinceMs != null && plan?.kind === 'remediation' && plan.steps.every(({ undo }) => undo === null)
+        plan.steps.every(({ undo }) => undo === null) || (!!plan.prevents && plan.verification.afterwards === 'undo')
       );
     },
     plans: () => [...running.values()].map(({ plan }) => plan),

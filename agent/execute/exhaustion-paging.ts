@@ -6,6 +6,7 @@ import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { incidentSeverityOf } from '../analyze/incidents/severity.ts';
+import { showsFault } from '../analyze/signals/meaning.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
@@ -17,6 +18,7 @@ import {
 } from '../knowledge/blocks.ts';
 import { exhaustionsOfIncident, type IncidentExhaustion, isUrgentStage } from '../knowledge/exhaustions.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { isModelReading, type Planner } from '../plan/planner-state.ts';
 
 /* A resource that runs out pages by its time left, unless the agent will prevent that by itself. */
 
@@ -33,18 +35,26 @@ type ExhaustionNews =
   | { readonly kind: 'page'; readonly block: RemediationBlock; readonly isRepeat: boolean };
 
 /** A notice waits for the planner, so that it can say what the agent will do. */
-const noticeDelayMs = 30_000;
+const noticeDelayMs = { usual: 30_000, imminent: 10_000 };
+
+/** Until this long before a failure, its page waits for the language model, which may choose a repair that runs alone. */
+const modelMayChooseUntilMs = 2.25 * minuteMs;
 
 /** Whether an incident's resources call for a notice or a page now. Updates `watch`. */
 export function exhaustionNewsOf(
-  knowledge: Knowledge,
+  { knowledge, planner }: { readonly knowledge: Knowledge; readonly planner: Pick<Planner, 'byIncident'> },
   incident: Incident,
   watch: ExhaustionWatch,
   nowMs: number,
 ): ExhaustionNews | null {
   const all = exhaustionsOfIncident(knowledge, incident);
   const urgent = all.filter(({ exhaustion }) => isUrgentStage(exhaustion.stage));
-  const obstacles = obstaclesToPrevention(knowledge, incident, urgent, nowMs);
+  const mayBePlanned =
+    isModelReading(planner, incident.id) &&
+    urgent.every(({ expectedAtMs }) => expectedAtMs - nowMs > modelMayChooseUntilMs);
+  const obstacles = obstaclesToPrevention(knowledge, incident, urgent, nowMs).filter(
+    ({ code }) => !mayBePlanned || code !== 'PLAN_NONE',
+  );
   const [block] = obstacles;
   watch.obstructedSinceMs = block && Math.min(watch.obstructedSinceMs ?? nowMs, nowMs);
   if (block !== undefined) {
@@ -59,7 +69,8 @@ export function exhaustionNewsOf(
   if (all.length === 0) return null;
   watch.wasOnCourse ||= urgent.length > 0 && lastDecision(knowledge, incident)?.verdict != null;
   const isKnown = watch.isNoticeSent || knowledge.notifications.has(incident.id) || knowledge.calls.has(incident.id);
-  if (isKnown || Math.abs(nowMs - incident.openedAtMs) < noticeDelayMs) return null;
+  const isImminent = all.some(({ soonestAtMs }) => soonestAtMs - nowMs < answerMs);
+  if (isKnown || Math.abs(nowMs - incident.openedAtMs) < noticeDelayMs[isImminent ? 'imminent' : 'usual']) return null;
   const blocks = remediationBlocksOfIncident(knowledge, incident, nowMs);
   return { kind: 'notice', block: blocks.find(({ code }) => code !== 'GUARD_NOT_DUE') ?? blocks[0] ?? null };
 }
@@ -162,6 +173,13 @@ export function isSevereByPredictionsAlone({ signals }: Knowledge, incident: Inc
   return others.length < raised.length && !isHighSeverity({ severity: incidentSeverityOf(others) });
 }
 
+/** Whether nothing has failed yet, and all that an incident shows is resources that run out. Only their stage pages then. */
+export function isOnlyPredicted({ signals }: Knowledge, incident: Incident): boolean {
+  const raised = incident.signalIds.flatMap((id) => signals.get(id) ?? []);
+  const others = raised.filter((signal) => exhaustionOfSignal(signal) === undefined);
+  return others.length < raised.length && !others.some((signal) => showsFault(signal));
+}
+
 /** The escalation policy runs once for a prediction, and once more when it has come true. */
 function hasPagedAbout(knowledge: Knowledge, { id }: Incident, urgent: readonly IncidentExhaustion[]): boolean {
   const handedBack = acknowledgementsOf(knowledge, id).findLast(({ handsBack }) => handsBack);
@@ -178,7 +196,8 @@ export function describeExhaustions(all: readonly IncidentExhaustion[], nowMs: n
   if (first === undefined) return [];
   const from = (atMs: number) => Math.max(0, atMs - nowMs);
   const lines = all.slice(0, resourcesShownMax).map(({ exhaustion, expectedAtMs, soonestAtMs, latestAtMs }) => {
-    if (exhaustion.stage === 'full' || exhaustion.pattern === 'expiry') return exhaustion.title;
+    const { stage, pattern, doubt } = exhaustion;
+    if (stage === 'full' || pattern === 'expiry' || doubt === 'no-limit') return exhaustion.title;
     const when = { inMs: from(expectedAtMs), soonestMs: from(soonestAtMs), latestMs: from(latestAtMs) };
     return statement('each', { all: [exhaustion.title, statement('runs-out-in', when)] });
   });

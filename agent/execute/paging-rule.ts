@@ -27,7 +27,7 @@ import { isHeldBackByModel } from '../plan/model/hold-back.ts';
 import type { Planner } from '../plan/planner-state.ts';
 import type { Policy } from '../policy/policy.ts';
 import { quietPeriodMs } from '../policy/workload-limits.ts';
-import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+import { isOnlyPredicted, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How long an incident that needs a person may go unhandled. With 10 s for delivery, the page arrives within a minute. */
@@ -179,7 +179,9 @@ export function isUnhandled({ knowledge, monitor }: PagingRuleScope, incident: I
 }
 
 /** Whether the model's latest steps wait for an approver, or are shown for a person to run because the agent may not. */
-function awaitsPersonForWritten({ decisions }: Knowledge, { id }: Incident): boolean {
+function awaitsPersonForWritten(knowledge: Knowledge, incident: Incident): boolean {
+  if (isOnlyPredicted(knowledge, incident)) return false;
+  const [{ decisions }, { id }] = [knowledge, incident];
   // A proposal is among its incident's decisions only once it runs.
   const last = [...decisions.values()].findLast(({ plan }) => plan.incidentId === id && isWrittenPlan(plan));
   if (last === undefined) return false;

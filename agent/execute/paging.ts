@@ -279,7 +279,7 @@ function reportBlindSpot(agent: PagingScope, log: StepLog, incident: Incident, n
 
 /** Sends the notice or the page that the time left of a resource calls for. */
 function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
-  const news = exhaustionNewsOf(agent.knowledge, incident, pagingStatusOf(agent, incident), nowMs);
+  const news = exhaustionNewsOf(agent, incident, pagingStatusOf(agent, incident), nowMs);
   if (news === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
   const note = () => incidentNotification(agent, incident, news.block, nowMs);
   if (news.kind === 'notice') {

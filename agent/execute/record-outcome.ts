@@ -8,6 +8,7 @@ import { isReadingPlan } from '../../model/plans/written-steps.ts';
 import { type Statement, statement, templated } from '../../model/statement.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { totalWork } from '../../model/telemetry/sli.ts';
+import { growthAfter } from '../analyze/predict/resources/relief.ts';
 import { comparisonOf, describeSliChange } from '../analyze/slis/sli-change.ts';
 import { wasVerificationInterrupted } from '../knowledge/exits.ts';
 import { currentPlanStep, type Execution, type ExecutionTransitionContext, isUnattended } from './execution.ts';
@@ -66,9 +67,25 @@ export function recordOutcome(
     ...(execution.work.length > 0 && { work: execution.work.slice(0, slisShownMax).map(comparisonOf) }),
     ...(result === 'succeeded' ? proofOf(execution, why) : { why }),
   });
-  const outcome = withDroppedJobs(turn, judged);
+  const outcome = withGrowth(turn, withDroppedJobs(turn, judged));
   records.push(outcome);
   return outcome;
+}
+
+/** Adds whether the growth that a plan was made for has stopped. */
+function withGrowth({ execution, context }: ExecutionTransitionContext, outcome: Outcome): Outcome {
+  const { plan, goal } = execution;
+  const resources = context.telemetry?.analysis.resources;
+  // The removal of a temporary replica comes later, and frees nothing.
+  const actions = context.knowledge?.decisions.get(plan.decisionId)?.actions.values() ?? [];
+  const actedAtMs = [...actions].findLast(({ purpose }) => purpose === 'apply')?.atMs;
+  if (!plan.prevents || !resources || actedAtMs === undefined) return outcome;
+  const [culprit = plan.cause.entity.id] = goal?.changedIds ?? [];
+  const growth = growthAfter(resources, plan.prevents, actedAtMs, culprit);
+  if (growth === undefined) return outcome;
+  if (outcome.result !== 'succeeded') return { ...outcome, growth };
+  const all = [growth.why, ...(growth.defect ? [growth.defect] : []), outcome.why] as const;
+  return { ...outcome, growth, why: statement('each', { all }) };
 }
 
 /**

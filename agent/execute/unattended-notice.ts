@@ -103,7 +103,7 @@ export function describeUnattendedChange(knowledge: Knowledge, decision: Decisio
     ],
     result: resultOf(decision),
     ...takeBackOf(decision, changes, inForce),
-    atSource: inForce.flatMap(sourceFixOf),
+    atSource: [...inForce.flatMap(sourceFixOf), ...[decision.outcome?.growth?.defect ?? []].flat()],
   };
 }
 
@@ -151,7 +151,11 @@ function writtenFieldsOf({ spec, undo, reverses }: Action): FieldChange[] {
 function resultOf(decision: Decision): Statement {
   const { outcome } = decision;
   if (outcome === null) return templated(outcomeLabelOf(null));
-  const { result, verifiedBy, work: [work] = [], why } = outcome;
+  const { result, verifiedBy, work: [work] = [], why, growth } = outcome;
+  if (growth && result === 'succeeded') {
+    const all = [growth.why, ...[describeOutcomeWork(outcome) ?? []].flat()];
+    return statement('about', { what: templated(outcomeLabelOf(outcome)), why: statement('each', { all }) });
+  }
   // A short outage leaves too few failures to compare with. What the reader needs is that it is over.
   if (verifiedBy === 'readiness' && work && work.after.good >= 1 && work.after.bad === 0)
     return statement('each', {

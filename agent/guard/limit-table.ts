@@ -19,7 +19,7 @@ import { checkNodeGroups } from './limits/nodes.ts';
 import { checkManualChange, checkOperatorHolds } from './limits/operator-activity.ts';
 import { checkPatching } from './limits/patching.ts';
 import { checkPreflights } from './limits/preflight.ts';
-import { checkDue, checkSecondReplica, checkVolumeMax } from './limits/prevention.ts';
+import { checkCliff, checkDue, checkSecondReplica, checkVolumeMax } from './limits/prevention.ts';
 import { checkAutomatedProposal, checkGraphRehearsal } from './limits/proposals.ts';
 import { checkQuorum } from './limits/quorum.ts';
 import { checkChangeBudgetPerCluster, checkChangeBudgetPerTarget, checkCooldown } from './limits/rate-limits.ts';
@@ -167,7 +167,13 @@ export const limitTable: readonly Limit[] = [
   { name: 'experiment', check: checkExperiment, binds: ['remediation', 'proposal'], ownPolicyOnly: true },
   { name: 'limits.resourcePatch', check: checkResourcePatch, binds: newChanges },
   { name: 'limits.volumeMax', check: checkVolumeMax, binds: newChanges },
-  { name: 'limits.allowSurge', check: checkSecondReplica, binds: ['remediation'], ownPolicyOnly: true },
+  {
+    name: 'limits.allowSurge',
+    check: checkSecondReplica,
+    binds: ['remediation'],
+    ownPolicyOnly: true,
+    waivers: ['proven'],
+  },
   { name: 'runOnce', check: checkRunOnce, binds: newChanges, ownPolicyOnly: true },
   {
     name: 'stateAfter',
@@ -264,5 +270,6 @@ export const limitTable: readonly Limit[] = [
     waivers: ['patchUnderWay', 'recovery'],
   },
   { name: 'capacity', check: checkPlannedCapacity, binds: capacityPlanKinds, ownPolicyOnly: true },
+  { name: 'cliff', check: checkCliff, binds: ['remediation'], ownPolicyOnly: true },
   { name: 'due', check: checkDue, binds: ['remediation'], ownPolicyOnly: true },
 ];

@@ -49,7 +49,8 @@ export function awaitsTrial(scope: Scope, incident: Incident, harmSinceMs: numbe
 /** An incident gets at most this many bounded trials. */
 export const boundedTrialsMax = 2;
 
-export const isBoundedTrial = ({ verdict }: Decision): boolean => verdict?.evidence?.kind === 'trial';
+export const isBoundedTrial = ({ verdict }: Decision): boolean =>
+  verdict?.evidence?.kind === 'trial' && !verdict.evidence.isPrevention;
 
 /** Whether the next step is an operator's. A bounded trial may be wrong, so another may follow it; a proven repair may not. */
 function haveTrialsEnded(trials: readonly Decision[]): boolean {

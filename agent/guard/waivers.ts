@@ -88,7 +88,7 @@ function isAnsweredByRow(context: GuardContext, { name, effect, why }: GuardChec
   // The row is that of the whole plan, also while one of its steps or an undo is checked.
   const actions = plan.steps.map(({ action }) => action);
   const targets = effectsOf(actions, facts.inventory).filter(({ isTarget }) => isTarget);
-  if (!checksAnsweredFor(plan.kind, granted, { targets, topology: topologyOf(facts.inventory) }).includes(name))
+  if (!checksAnsweredFor(plan, granted, { targets, topology: topologyOf(facts.inventory) }).includes(name))
     return false;
   // Where trials are granted, only the facts count that the conditions read, and not who proposed a repair or why.
   const ignoresSource = facts.evidenceWithoutTrials !== undefined && plan.kind === 'remediation';

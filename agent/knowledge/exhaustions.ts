@@ -1,11 +1,12 @@
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Exhaustion, ExhaustionStage } from '../../model/prediction/exhaustion.ts';
+import { exhaustionHorizonMs } from '../../model/prediction/predictor.ts';
 import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { Knowledge } from './knowledge-types.ts';
 
-/** A resource that an incident is about. The times are the 80 % band of when it runs out. */
+/** A resource that an incident is about. The times are the 80 % band of when it runs out, and far off without a limit. */
 export interface IncidentExhaustion {
   readonly signal: Signal;
   readonly exhaustion: Exhaustion;
@@ -27,11 +28,11 @@ export function exhaustionsOfIncident(
       const signal = signals.get(id);
       if (signal === undefined || signal.trust === 'pushed' || exhaustionOfSignal(signal) === undefined) return [];
       const forecast = forecasts.get(`${entityKey(signal.entity)} ${signal.metric}`);
-      if (!forecast?.exhaustion || !forecast.limit || forecast.standsForMs === 0) return [];
+      if (!forecast?.exhaustion || forecast.standsForMs === 0) return [];
       const { atMs, limit, exhaustion } = forecast;
-      const soonestAtMs = atMs + (limit.crossMsP10 ?? 0);
-      const expectedAtMs = atMs + (limit.crossMsP50 ?? 0);
-      return [{ signal, exhaustion, soonestAtMs, expectedAtMs, latestAtMs: atMs + (limit.crossMsP90 ?? 0) }];
+      const at = (inMs?: number | null) => atMs + (limit === null ? exhaustionHorizonMs : (inMs ?? 0));
+      const [soonestAtMs, expectedAtMs] = [at(limit?.crossMsP10), at(limit?.crossMsP50)];
+      return [{ signal, exhaustion, soonestAtMs, expectedAtMs, latestAtMs: at(limit?.crossMsP90) }];
     })
     .sort((a, b) => a.soonestAtMs - b.soonestAtMs);
 }

@@ -157,7 +157,7 @@ const boundedTrial = onProof(
     'workload.scale',
     'workload.set-resources',
   ],
-  phrase('Work is harmed, and this action costs little if it is wrong.'),
+  phrase('Work is harmed or about to be, and this action costs little if it is wrong.'),
 );
 
 /** The preset that `init --policy autonomous` writes. */

@@ -114,7 +114,8 @@ export function readOnlyApiHandlers({ agent, clock, metrics }: ApiDependencies):
         about,
         loadFactor: load,
       });
-      const view: ForecastsView = { ...forecasts, horizonMs: agent.status().predictionHorizonMs };
+      const { predictionHorizonMs: horizonMs, notWatched } = agent.status();
+      const view: ForecastsView = { ...forecasts, horizonMs, notWatched };
       if (!simulate || !agent.whatIf) return view;
       const entities = about === null ? [] : [onlyEntity(resolveEntityName(agent.queryContext(), about), about)];
       return { ...view, whatIf: await agent.whatIf({ type: 'load', factor: load ?? 1, entities }) };

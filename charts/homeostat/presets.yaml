@@ -297,7 +297,7 @@ autonomous@2:
         - workload.scale
         - workload.set-resources
       when: plan.evidence == "trial"
-      why: Work is harmed, and this action costs little if it is wrong.
+      why: Work is harmed or about to be, and this action costs little if it is wrong.
     - id: start-crashed
       effect: auto
       evidence: proven

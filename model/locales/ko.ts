@@ -70,6 +70,7 @@ import { ownProblemTexts } from './ko/own-problems.ts';
 import { pipelineTexts } from './ko/pipeline.ts';
 import { policyLintTexts } from './ko/policy-lint.ts';
 import { policyMatrixTexts } from './ko/policy-matrix.ts';
+import { predictedLeakTexts } from './ko/predicted-leaks.ts';
 import { presetTexts } from './ko/presets.ts';
 import { preventionTexts } from './ko/prevention.ts';
 import { probeTexts } from './ko/probes.ts';
@@ -210,6 +211,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...viewsTexts,
   ...entityTexts,
   ...webTexts,
+  ...predictedLeakTexts,
   ...preventionTexts,
   ...whatBreaksNextTexts,
   ...exhaustionTexts,

@@ -33,6 +33,8 @@ export interface EvidenceCondition {
 /** The conditions of the one kind of evidence that could speak for a plan. */
 export interface PlanEvidence {
   readonly kind: GrantKind;
+  /** The conditions are those of prevention. It runs under the rule that would grant the same plan as a trial later. */
+  readonly isPrevention?: true;
   readonly workloadIds: readonly string[];
   readonly conditions: readonly EvidenceCondition[];
   /** Digests of the versions and values that the plan takes away, to know them if they are deployed again. */

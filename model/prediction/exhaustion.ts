@@ -1,4 +1,5 @@
 import type { Statement } from '../statement.ts';
+import type { LimitDoubt } from './limit.ts';
 import type { ExhaustionPattern } from './resource.ts';
 
 /**
@@ -17,6 +18,7 @@ export interface Exhaustion {
   readonly resource: string;
   readonly part: string | null;
   readonly stage: ExhaustionStage;
+  readonly doubt?: LimitDoubt;
   /** The usage at the time of the forecast; for an expiry, the time left. */
   readonly used: number;
   readonly pattern: ExhaustionPattern;

@@ -35,7 +35,7 @@ export interface Forecast {
   readonly standsForMs?: number;
   /** The series' recent values, or where its previous forecasts began; oldest first. */
   readonly earlier?: readonly { readonly atMs: number; readonly value: number }[];
-  /** Set if the series is a resource that will run out. The times of `limit` are then its 80 % band, and never null. */
+  /** Set if the series is a resource that will run out. The times of `limit` are then its 80 % band. */
   readonly exhaustion?: Exhaustion;
 }
 

@@ -1,4 +1,4 @@
-import { dayMs, hourMs } from '../time.ts';
+import { dayMs, hourMs, minuteMs } from '../time.ts';
 import { type Tier, tiers, type UsageHistory, type UsageRange } from './usage-history.ts';
 
 /** Growth that is not given back, as one window of the history shows it. */
@@ -27,7 +27,9 @@ const blockSizes = [
   [3, 4, 5, 6, 8, 10, 13, 17, 24, 32, 42],
   [12, 18, 24, 30, 42],
 ];
-const bucketsMin = 8;
+/** Samples that are a minute apart must do for a leak of ten minutes, but a few close ones may be a single burst. */
+const bucketsMinOf = (tier: Tier, size: number): number =>
+  tier.index === 0 && size * tier.bucketMs >= minuteMs ? 5 : 8;
 /** Growth counts from this share of the limit, or of the headroom if that is less. */
 const riseMin = { ofLimit: 0.02, ofHeadroom: 0.25 };
 const riseMinOf = (used: number, limit: number): number =>
@@ -79,7 +81,7 @@ function growthIn(history: UsageHistory, tier: Tier, size: number, used: number,
   const rises = [second.low - first.low, third.low - second.low, last.low - third.low] as const;
   const blocks = [first, second, third, last];
   const count = first.count + second.count + third.count + last.count;
-  if (count < bucketsMin || rises.some((rise) => rise < evenRatio * mean)) return null;
+  if (count < bucketsMinOf(tier, size) || rises.some((rise) => rise < evenRatio * mean)) return null;
   // The rise may have begun within the first block, or with a dip, such as a restart.
   const laterMsPer = (last.lowAtMs - second.lowAtMs) / (rises[1] + rises[2]);
   const base = Math.max(first.low, second.low - 1.25 * Math.max(rises[1], rises[2]));

@@ -20,6 +20,10 @@ export interface Limit {
   readonly statedBy: 'kernel' | 'profile' | 'review' | 'model' | null;
 }
 
+/** Whether work is known to fail at a limit. The model's unreviewed word is enough to page, but not to act alone. */
+export const isStatedCliff = (limit: Limit | null): boolean =>
+  limit?.kind === 'cliff' && limit.statedBy !== null && limit.statedBy !== 'model';
+
 /** One holder of a resource: a process, the peer of some sockets, or a folder. */
 export interface Share {
   readonly kind: 'process' | 'peer' | 'path';
@@ -63,3 +67,9 @@ export interface Measurement {
   /** Its largest holders. Absent if they were not counted this time. */
   readonly shares?: readonly Share[];
 }
+
+/**
+ * Why growth is not known to end in a failure, so that it never pages: nothing says whether work fails at its limit, or no
+ * limit is known. In the second case the forecast has no `limit` and no time.
+ */
+export type LimitDoubt = 'unknown-kind' | 'no-limit';

@@ -10,6 +10,8 @@ import { UsageHistory } from './usage-history.ts';
 export interface Circumstances {
   /** The program keeps it below the limit by itself. */
   readonly isBounded?: boolean;
+  /** A ceiling that the usage has passed. The growth up to it was harmless, and is no evidence of a leak. */
+  readonly ceiling?: number;
   /** How many times the load rose meanwhile, if that explains the growth; 1 if it does not; absent if unknown. */
   readonly loadFactor?: number;
   /** Set if most replicas did not grow. */
@@ -82,9 +84,13 @@ export class ExhaustionPredictor {
 
   /** @param hasRunOut the engine says that this ended the process */
   restarted(atMs: number, hasRunOut: boolean): void {
-    if (hasRunOut || (this.outlook !== null && this.outlook.state !== 'possible'))
-      this.renewedAtMs = [...this.renewedAtMs, atMs].slice(-renewalsMax);
+    if (hasRunOut || (this.outlook !== null && this.outlook.state !== 'possible')) this.renewed(atMs);
     this.outlook = null;
+  }
+
+  /** Notes that a growth was ended by force, so that it is no precedent for a harmless rise. */
+  renewed(atMs: number): void {
+    this.renewedAtMs = [...this.renewedAtMs, atMs].slice(-renewalsMax);
   }
 
   /** Notes an end that a source reports. It may report the same one again. */
@@ -139,7 +145,7 @@ export class ExhaustionPredictor {
       judged.set(rise, verdict);
       if (verdict === null) return [];
       const { circumstances, endedAtMs, wasCleaned } = verdict;
-      const { loadFactor = 1, steadyPeers, version, riseNeeded } = circumstances;
+      const { loadFactor = 1, steadyPeers, version, riseNeeded, ceiling = rise.base } = circumstances;
       const ordinary = riseNeededFor({
         grownMs: this.history.lastAtMs - rise.sinceMs,
         leftMs: growth.leftMs,
@@ -151,7 +157,7 @@ export class ExhaustionPredictor {
         recurs: endedAtMs.length > 0,
         followsDeploy: version !== undefined,
       });
-      const grown = rise.trough - rise.base;
+      const grown = rise.trough - Math.max(rise.base, ceiling);
       const beyondPeers =
         steadyPeers === undefined || loadFactor > 1 ? 0 : Math.min(grown, rise.trough - steadyPeers.peak);
       const needed = riseNeeded ?? (loadFactor > 1 ? riseNeededIf.itFollowsLoad : ordinary);

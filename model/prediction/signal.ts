@@ -11,10 +11,17 @@ export function exhaustionOfSignal({ explanation }: Pick<Signal, 'explanation'>)
 
 export function exhaustionTitle(
   entity: string,
-  { resource, part, pattern, isFull }: Pick<ExhaustionFacts, 'resource' | 'part' | 'pattern' | 'isFull'>,
+  {
+    resource,
+    part,
+    pattern,
+    isFull,
+    doubt,
+  }: Pick<ExhaustionFacts, 'resource' | 'part' | 'pattern' | 'isFull' | 'doubt'>,
 ): Statement {
   if (pattern === 'expiry') return statement(isFull ? 'has-expired' : 'will-expire', { entity });
-  return statement(isFull ? 'has-run-out' : 'will-run-out', { entity, resource, part });
+  if (isFull) return statement('has-run-out', { entity, resource, part });
+  return statement('will-run-out', { entity, resource, part, ...(doubt && { doubt }) });
 }
 
 export const isExhaustionTitle = ({ code }: Statement): boolean =>

@@ -31,6 +31,7 @@ const thresholds: readonly (readonly [times: number, applies: (rise: Rise) => bo
   [5, () => true],
   // There is no time to wait: for the agent, or for a person.
   [1.7, ({ leftMs, isFromStart, grownMs }) => leftMs <= 15 * minuteMs && !(isFromStart && grownMs < warmUpMs)],
+  [3, ({ leftMs, grownMs }) => leftMs <= 2.6 * minuteMs && grownMs >= 5 * minuteMs],
   [1.3, ({ grownMs, leftMs }) => grownMs >= 4.5 * hourMs && leftMs <= 5.5 * hourMs],
   [1.3, ({ grownMs, leftMs }) => grownMs >= overDayMs && leftMs <= 30 * hourMs],
   // It is no nightly job.

@@ -128,11 +128,11 @@ export class UsageHistory {
     this.firstAtMs = Math.min(this.firstAtMs, earlier.firstAtMs);
   }
 
-  /** The hourly and coarser buckets as `[tier, bucket, low, high]`, which is enough to remember cycles and slow growth. */
+  /** The buckets of 5 min and more as `[tier, bucket, low, high]`, which is enough to remember cycles and slow growth. */
   coarseBuckets(): number[][] {
     return tiers.flatMap((tier) => {
       const first = this.newestBucket(tier) - tier.size + 1;
-      return Array.from({ length: tier.bucketMs < hourMs ? 0 : tier.size }, (_, age) => {
+      return Array.from({ length: tier.bucketMs < 5 * minuteMs ? 0 : tier.size }, (_, age) => {
         const range = this.buckets(tier, first + age, first + age);
         const values = range === null ? [] : [range.low, range.high].map((value) => Number(value.toPrecision(4)));
         return [tier.index, first + age, ...values];

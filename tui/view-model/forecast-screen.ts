@@ -24,15 +24,18 @@ const sparklineWidth = 24;
 export function forecastPanels(snapshot: UiSnapshot, glyphs: Glyphs): TuiPanel[] {
   const view = forecastsView(snapshot.knowledge, snapshot);
   const others = otherForecasts(view);
+  const notWatched = snapshot.status?.notWatched?.map(({ text }) => text) ?? [];
   return [
     breaksNextPanel(view.breaksNext, glyphs, snapshot.status?.predictionHorizonMs),
     ...(others.length > 0 ? [seriesPanel(others, snapshot, glyphs)] : []),
+    ...(notWatched.length > 0 ? [notWatchedPanel(notWatched)] : []),
   ];
 }
 
 const stageStyles = { full: 'bad', page: 'bad', notify: 'warn', listed: 'plain' } as const;
 
 function shortTimeLeft(row: UpcomingFailure): string {
+  if (row.hasNoLimit) return t`no limit`;
   if (row.inMs === 0) return row.stage === 'full' ? t`now` : t`imminent`;
   return `${row.isUpperBound ? '< ' : ''}${formatTimeLeft(row.inMs)}`;
 }
@@ -67,6 +70,18 @@ function breaksNextPanel(failures: readonly UpcomingFailure[], glyphs: Glyphs, h
     empty: nothingBreaksText(horizonMs),
     rowsMin: 6,
     share: 3,
+  };
+}
+
+function notWatchedPanel(texts: readonly string[]): TuiPanel {
+  return {
+    key: 'not-watched',
+    title: t`NOT WATCHED`,
+    note: t`these can run out without a warning`,
+    columns: [{ title: phrase('WHAT'), width: 40, grow: true, priority: 0 }],
+    rows: texts.map((text) => ({ id: text, about: text, opens: null, detail: [text], cells: [tableCell(text)] })),
+    empty: '',
+    share: 1,
   };
 }
 

@@ -51,10 +51,9 @@ export const isWithinNotice = ({ stage }: UpcomingFailure): boolean => stage !==
 function forecastRows(knowledge: Knowledge, scope: PredictionScope): UpcomingFailure[] {
   // The hour-ahead models know nothing of a resource's ceiling or warm-up, so their word alone does not list it.
   const counts = ({ entity, metric, exhaustion, limit }: Forecast): boolean =>
-    limit?.crossMsP50 != null &&
-    (exhaustion !== undefined ||
-      resourceOfMetric(metric) === null ||
-      ofPredictionSignal(knowledge.signals, { entity, metric }) !== undefined);
+    exhaustion !== undefined ||
+    (limit?.crossMsP50 != null &&
+      (resourceOfMetric(metric) === null || ofPredictionSignal(knowledge.signals, { entity, metric }) !== undefined));
   return [...knowledge.forecasts.values()]
     .filter((forecast) => counts(forecast) && isForecastActive(forecast, scope))
     .flatMap((forecast) => forecastRow(activeForecastOf(forecast, scope.nowMs)) ?? [])

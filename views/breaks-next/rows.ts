@@ -4,6 +4,7 @@ import { type EntityRef, entityKey } from '../../model/entity.ts';
 import { formatResourceAmount } from '../../model/messages/en/exhaustion.ts';
 import { t, term, translated } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
+import { exhaustionHorizonMs } from '../../model/prediction/predictor.ts';
 import { resourceOfMetric, resourceType } from '../../model/prediction/resource.ts';
 import { shellQuote } from '../../model/strings/shell-quote.ts';
 import { escapeForDisplay, formatDateTimeWithZone } from '../../model/text.ts';
@@ -22,6 +23,22 @@ export const seriesRowId = (entity: EntityRef, metric: string): string => `${ent
 /** Null if the series is not expected to reach its limit. */
 export function forecastRow(forecast: ActiveForecast): UpcomingFailure | null {
   const { entity, metric, unit, atMs, ahead, exhaustion } = forecast;
+  if (exhaustion?.doubt === 'no-limit') {
+    const { title, stage, reasons, advice } = exhaustion;
+    const untimed = { inMs: exhaustionHorizonMs, hasNoLimit: true, chart: forecastChart(forecast, null) } as const;
+    return {
+      ...unknowns,
+      ...untimed,
+      id: seriesRowId(entity, metric),
+      source: 'resource',
+      entity,
+      metric,
+      title,
+      stage,
+      reasons,
+      advice,
+    };
+  }
   if (ahead?.crossMsP50 == null) return null;
   const inMs = ahead.crossMsP50;
   const band = bandOf(ahead.crossMsP10, inMs, ahead.crossMsP90);
@@ -91,7 +108,7 @@ function bandOf(first: number | null, inMs: number, last: number | null): Upcomi
   return band.soonestMs === band.latestMs ? null : band;
 }
 
-function forecastChart(forecast: ActiveForecast, limit: number): UpcomingFailureChart {
+function forecastChart(forecast: ActiveForecast, limit: number | null): UpcomingFailureChart {
   const { unit, atMs, stepMs, q10, q50, q90, earlier = [], exhaustion } = forecast;
   const measured = earlier.map((point): ChartPoint => [point.atMs, point.value]);
   const ahead = q50.map((middle, index) => ({

@@ -8,11 +8,12 @@ const [pastCells, futureCells] = [14, 6];
  * @param ramp the levels, lowest first
  */
 export function failureSparkline(
-  { measured, ahead, limit }: UpcomingFailureChart,
+  { measured, ahead, limit: known }: UpcomingFailureChart,
   ramp: readonly string[] = bars,
 ): string {
   const past = measured.map(([, value]) => value).filter(Number.isFinite);
   const expected = ahead.map(({ middle }) => middle);
+  const limit = known ?? Math.max(...past, ...expected);
   const isFalling = limit <= 0 || (expected.at(-1) ?? limit) < (expected[0] ?? limit);
   const reachedAt = expected.findIndex((value) => (isFalling ? value <= limit : value >= limit));
   const future = reachedAt === 0 ? [] : expected.slice(0, reachedAt < 0 ? undefined : reachedAt + 1);

@@ -17,7 +17,8 @@ export function nothingBreaksText(horizonMs?: number): string {
 }
 
 /** Such as `in about 7 min`, `within 30 d` or `now`. */
-export function timeLeftText({ stage, inMs, isUpperBound }: UpcomingFailure): string {
+export function timeLeftText({ stage, inMs, isUpperBound, hasNoLimit }: UpcomingFailure): string {
+  if (hasNoLimit) return t`no limit is known`;
   if (stage === 'full') return t`now`;
   if (inMs === 0) return t`at any moment`;
   return isUpperBound ? t`within ${formatTimeLeft(inMs)}` : t`in about ${formatTimeLeft(inMs)}`;
@@ -25,7 +26,7 @@ export function timeLeftText({ stage, inMs, isUpperBound }: UpcomingFailure): st
 
 /** Such as `api-1 will run out of memory in about 7 min`. */
 export function upcomingFailureHeadline(row: UpcomingFailure): string {
-  return row.stage === 'full' ? row.title : t`${row.title} ${timeLeftText(row)}`;
+  return row.stage === 'full' || row.hasNoLimit ? row.title : t`${row.title} ${timeLeftText(row)}`;
 }
 
 /** Such as `5 min to 12 min`; null without a band. */

@@ -21,6 +21,8 @@ export interface UpcomingFailure {
   /** The expected time left from now, or 0 if it is due. With `isUpperBound`, it may fail at any time until then. */
   readonly inMs: number;
   readonly isUpperBound: boolean;
+  /** It grows, and no limit is known. There is no time then, and `inMs` only sorts it last. */
+  readonly hasNoLimit?: true;
   /** The 80 % band of the time left, if there is one. `latestMs` is null if it is beyond the forecast's horizon. */
   readonly band: { readonly soonestMs: number; readonly latestMs: number | null } | null;
   /** How often such predictions came true. Null if that is not known, or the time is certain. */
@@ -34,7 +36,7 @@ export interface UpcomingFailure {
 
 export interface UpcomingFailureChart {
   readonly unit: string;
-  readonly limit: number;
+  readonly limit: number | null;
   readonly measured: readonly ChartPoint[];
   readonly ahead: readonly ForecastBandPoint[];
 }

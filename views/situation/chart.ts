@@ -51,7 +51,7 @@ export function chartOfUpcomingFailure({ entity, metric, chart }: UpcomingFailur
   if (metric === null || chart === null || chart.measured.length < 2) return null;
   const { unit, limit, measured, ahead } = chart;
   const expected = ahead.map(({ at, middle }): ChartPoint => [at, middle]);
-  const reachedAt = expected.findIndex(([, value]) => (limit > 0 ? value >= limit : value <= limit));
+  const reachedAt = expected.findIndex(([, value]) => limit !== null && (limit > 0 ? value >= limit : value <= limit));
   const without = reachedAt === 0 ? [] : expected.slice(0, reachedAt < 0 ? undefined : reachedAt + 1);
   const title = formatPropertyOfEntity(metricLabel(metric), entity.id);
   return { title, entity, metric, unit, measured, limit, without, withPlan: [] };

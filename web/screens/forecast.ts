@@ -46,6 +46,7 @@ export function forecastScreen({ agent, knowledge, nowMs, about, status }: WebSc
   const charts =
     others.length === 0 ? null : html`<div class="charts" id="charts">${others.slice(0, chartsMax).map(figure)}</div>`;
   return html`${answer}${searchField(about)}${noMatchHtml(about, failures.length + others.length)}${sectionHtml(t`What breaks next`, list)}${omittedCountHtml(failures, failuresMax)}
+${status.notWatched ? sectionHtml(t`Not watched`, listHtml(status.notWatched.map(({ text }) => text))) : null}
 ${sectionHtml(t`Other series, 1 h ahead`, charts)}${omittedCountHtml(others, chartsMax)}
 ${view.capacity ? sectionHtml(t`Replicas needed at the next peak`, capacityTable(view.capacity)) : null}
 ${sectionHtml(t`What if`, listHtml([t`What if traffic doubles?`, t`Which node can we not lose?`].map(questionLink)))}`;

@@ -16,6 +16,11 @@ export function exhaustionHypotheses({ own, all }: DiagnosisContext): Hypothesis
     if (facts === undefined || !raised.has(signal.id) || isMemoryLeak(signal)) return [];
     if (facts.resource === 'disk')
       return new HypothesisBuilder('disk-fill', signal.entity).signal(signal, 5).hypothesis;
+    const clientIds = facts.clientIds?.filter((id) => typeof id === 'string') ?? [];
+    if (clientIds.length > 0)
+      return clientIds.map(
+        (id) => new HypothesisBuilder('resource-leak', { kind: 'instance', id }).signal(signal, 3.5).hypothesis,
+      );
     const kind = facts.pattern === 'leak' ? 'resource-leak' : 'resource-exhaustion';
     return new HypothesisBuilder(kind, signal.entity).signal(signal, 3.5).hypothesis;
   });

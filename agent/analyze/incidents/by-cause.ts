@@ -6,6 +6,7 @@ import { consumersOf, producersOf, queuesReadBy, type Topology } from '../../mon
 import { programSource } from '../programs/signals.ts';
 import { withAllCallers } from '../services/service-graph.ts';
 import { isPushed } from '../signals/trust.ts';
+import { hasOtherResource, resourcesAmong } from './by-resource.ts';
 import { isOfSameTier, isPushedGroup, tierOfIncident } from './by-trust.ts';
 import { entitiesCoveredBy, entityAndOwnerKeys } from './condition-coverage.ts';
 import { isConsequence, isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
@@ -37,6 +38,7 @@ export function incidentExplaining(
   if (group.lead !== undefined) return undefined;
   return cases.values().find((one) => {
     if (isOnlyLostTelemetry(one.signals.values()) && !isOnlyLostTelemetry(group.signals)) return false;
+    if (hasOtherResource(one, group)) return false;
     if (isLateBacklogOf(one, group, topology)) return true;
     const cause = diagnosedCause(one);
     const isAsTrusted = isOfSameTier(one.incident, group);
@@ -182,8 +184,16 @@ export function incidentsWithSameCause({ cases }: IncidentRegistry): TrackedInci
   // An incident with a plan goes on, so that its approval request or verification is not lost.
   const hasPlan = ({ incident }: TrackedIncident) => Number(incident.decisionIds.length > 0);
   return [...byCause.values()]
+    .flatMap(splitByResources)
     .filter((same) => same.length > 1)
     .map((same) => same.sort((a, b) => hasPlan(b) - hasPlan(a)));
+}
+
+/** One process may leak several resources, and each keeps its own incident. */
+function splitByResources(same: TrackedIncident[]): TrackedIncident[][] {
+  const keyOf = ({ signals }: TrackedIncident) => resourcesAmong(signals.values()).join();
+  const first = same.map(keyOf).find(Boolean);
+  return [...Map.groupBy(same, (one) => keyOf(one) || first).values()];
 }
 
 /** A node's fault and a queue's share only the backlog, so the node's incident does not adopt the cause of the other. */

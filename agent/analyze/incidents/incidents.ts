@@ -24,6 +24,7 @@ import {
   isOlderOutage,
 } from './by-cause.ts';
 import { intrusionIdOf } from './by-intrusion.ts';
+import { hasOtherResource, splitByResource } from './by-resource.ts';
 import {
   admitWithinLogIncidentLimit,
   canOpenIncident,
@@ -104,7 +105,8 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const found = unaccepted.filter((signal) => !isDoubt(signal));
   const groups = groupSignalsByTrust(found, topologyFor, input.monitor)
     .flatMap(splitAlerts)
-    .flatMap((group) => splitBySubject(registry, group, input.nowMs));
+    .flatMap((group) => splitBySubject(registry, group, input.nowMs))
+    .flatMap((group) => splitByResource(registry, group, scope.topology));
   for (const group of groups) {
     const topology = topologyFor(group.signals);
     const sharing = incidentsOfGroup(registry, group, input.nowMs);
@@ -213,6 +215,7 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
   return alike.filter(
     (one) =>
       !isFaultWithin(one) &&
+      !hasOtherResource(one, group) &&
       isOfSameTier(one.incident, group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||

@@ -29,7 +29,7 @@ export function subjectOf(
   }
   const predicted = entityKey(old.entity) === entityKey(group.anchor) ? predictionTitleOf(old.entity, group) : null;
   if (predicted !== null && (old.title.code === 'trouble' || isExhaustionTitle(old.title)))
-    return predicted.code === old.title.code ? old : { entity: old.entity, title: predicted };
+    return JSON.stringify(predicted) === JSON.stringify(old.title) ? old : { entity: old.entity, title: predicted };
   if (isExhaustionTitle(old.title) && group.signals.some(({ kind }) => kind === 'killed-for-memory'))
     return { entity: group.anchor, title: titleOf(group.anchor, group) };
   // Do not move the incident to a narrower entity: anything still unhealthy after the cause is gone is only a symptom.

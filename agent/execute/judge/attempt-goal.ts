@@ -51,7 +51,7 @@ const unique = (ids: readonly string[]) => [...new Set(ids)];
 
 export function attemptGoalOf(plan: Plan, scope: HealthScope, knowledge?: AttemptKnowledge): AttemptGoal {
   const { topology, nowMs } = scope;
-  const { repairs, steadyMs = repairs?.steadyMs ?? 0, afterwards } = plan.verification;
+  const { repairs, steadyMs = repairs?.steadyMs ?? plan.prevents?.watchMs ?? 0, afterwards } = plan.verification;
   const actions = actionsOf(plan);
   const changedIds = unique([
     ...(repairs?.workloadIds ?? []),

@@ -85,14 +85,16 @@ export function judge(attempt: AttemptReadings, last: AttemptWatch): Judged {
 }
 
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */
-function hasWorsened(sli: SliOfAttempt, { goal, work, nowMs }: AttemptReadings): boolean {
+function hasWorsened(sli: SliOfAttempt, { plan, goal, work, nowMs }: AttemptReadings): boolean {
   const { before, after, isServed, isStarved } = sli;
   if (!isServed || isStarved || !after.sli.isTrusted || !isWorkLost(after)) return false;
   const { unit, workloadId } = after.sli;
   const didJobsWait = unit === 'jobs' && (before.reason === 'stalled' || hasNoReadyReplica(goal.before, workloadId));
+  // A prevention interrupts good work, and averages show its downtime for a while. It has nothing to take back in a hurry.
+  const lastsMs = plan.prevents && plan.steps.every(({ undo }) => undo === null) ? 3 * steadyMsMin : steadyMsMin;
   // A consumer that is still starting fails no jobs, so there is no downtime to wait out.
   const hasLasted =
-    (didJobsWait && after.reason === 'failing') || nowMs - Math.max(work.sinceMs, after.sinceMs) >= steadyMsMin;
+    (didJobsWait && after.reason === 'failing') || nowMs - Math.max(work.sinceMs, after.sinceMs) >= lastsMs;
   // The counts before a quick repair are mostly of the time before its fault.
   const isComparable =
     didJobsWait || before.state === 'bad' || !goal.isRepair || goal.fixedAtMs - (goal.onsetMs ?? 0) >= steadyMsMin;

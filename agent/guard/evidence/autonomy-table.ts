@@ -1,8 +1,10 @@
 import { type ActionSpec, isCustomAction, settingsOf } from '../../../model/actions.ts';
+import type { Plan } from '../../../model/plan.ts';
 import type { GrantKind } from '../../../model/plans/plan-evidence.ts';
 import type { PlanKind } from '../../../model/plans/plan-kind.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { type Effect, hasEffect, isUndoEffect } from '../effects.ts';
+import { surgedWorkloadOf } from '../limits/prevention.ts';
 import { hasKnownValues, hasWayBackOrIsFirstRun, interruptsNoLongTask, isAcceptedRepair } from './accepted-repair.ts';
 import { hasCrashed, isUntouched } from './crash.ts';
 import type { Conditions, EvidenceCase } from './evidence-case.ts';
@@ -17,6 +19,19 @@ import {
 } from './hang.ts';
 import { replacesNoLongTask } from './long-task.ts';
 import { isNotMigrating, showsNoMigration } from './migration.ts';
+import {
+  ignoringPredictions,
+  losesNoWaitingWork,
+  mayBeCopied,
+  nearsStatedCliff,
+  ofSecondReplica,
+  othersAreReady,
+  preventionHasNotFailed,
+  raisesLimitThatRunsOut,
+  ranAtMostOnceToday,
+  repairsConsumer,
+  restartsConsumer,
+} from './prevention.ts';
 import {
   cameBeforeHarm,
   dependenciesWereWell,
@@ -54,9 +69,10 @@ import { finishesLittleWork, outsideServicesAreWell, runsNoLongTask } from './tr
 import { hasWayBack, noReturnHasFailed } from './way-back.ts';
 
 /*
- * The one answer to "may this run without a person?". A plan may if its row's `always` holds, and its `proof` or its `trial`
- * does too. Each condition answers yes, no or not observed, and only yes permits. The conditions read an `EvidenceCase`,
- * which holds nothing that the language model has said. Its reply is applied afterwards, in `../model-reply.ts`.
+ * The one answer to "may this run without a person?". A plan may if its row's `always` holds, and its `proof`, its `trial`
+ * or its `prevention` does too. Each condition answers yes, no or not observed, and only yes permits. The conditions read an
+ * `EvidenceCase`, which holds nothing that the language model has said. Its reply is applied afterwards, in
+ * `../model-reply.ts`.
  */
 
 export interface Row {
@@ -70,6 +86,8 @@ export interface Row {
   readonly proof?: Conditions;
   /** What permits a bounded trial, where the policy grants trials; absent if the action is never tried. */
   readonly trial?: Conditions;
+  /** What permits it just before a predicted failure, where the policy grants trials; absent if it prevents none. */
+  readonly prevention?: Conditions;
   /** The guard's checks that would ask an approver what this row has shown. All other checks bind as they do without it. */
   readonly answers: readonly string[];
   readonly answersIfProven?: readonly string[];
@@ -80,6 +98,13 @@ const everyTrial: Conditions = {
   harm: isHarmMeasured,
   outside: outsideServicesAreWell,
   bounded: hasTrialsLeft,
+};
+const everyPrevention: Conditions = {
+  cliff: nearsStatedCliff,
+  'no-waiting-work': losesNoWaitingWork,
+  'twice-a-day': ranAtMostOnceToday,
+  helped: preventionHasNotFailed,
+  outside: outsideServicesAreWell,
 };
 const wayBack: Conditions = { 'way-back': hasWayBack, 'no-failed-return': noReturnHasFailed };
 
@@ -140,9 +165,34 @@ const restart: Row = {
     'one-replica': restartsOneReplica,
     'no-failed-return': noReturnHasFailed,
   },
+  prevention: {
+    ...everyPrevention,
+    consumer: restartsConsumer,
+    'no-migration': isNotMigrating,
+    'no-long-task': replacesNoLongTask,
+    dependencies: ignoringPredictions(dependenciesAreUp),
+    'one-replica': restartsOneReplica,
+    'others-ready': othersAreReady,
+    'no-failed-return': noReturnHasFailed,
+  },
   answers: checksOfChange,
   // The measured time without progress replaces the wait.
   answersIfProven: ['limits.holdDown'],
+};
+
+/** The restart of an only replica behind a temporary second one, which `rowOf` finds by the shape of the plan. */
+const renewal: Row = {
+  kind: 'trial',
+  of: 'remediation',
+  isMove: () => false,
+  always: {
+    ...restart.always,
+    copy: mayBeCopied,
+    room: ofSecondReplica(nodesHaveRoom),
+    'no-scale-down': ofSecondReplica(wasNotScaledDown),
+  },
+  prevention: { ...restart.prevention },
+  answers: [...checksOfChange, 'limits.allowSurge'],
 };
 
 const undo: Row = {
@@ -194,6 +244,7 @@ const raiseMemoryLimit: Row = {
   always: { ...everyIncrease, room: nodesHaveRoom, 'no-long-task': replacesNoLongTask },
   proof: { confirmed: measuresAreConfirmed, full: isFull, 'at-most-double': growsAtMost(2) },
   trial: { ...everyTrial, cheap: growsAtMost(4), dependencies: dependenciesAreWell },
+  prevention: { ...everyPrevention, consumer: raisesLimitThatRunsOut, cheap: growsAtMost(4) },
   answers: checksOfChange,
 };
 
@@ -220,6 +271,15 @@ const acceptedRepair: Row = {
     'no-long-task': interruptsNoLongTask,
     dependencies: otherDependenciesAreUp,
   },
+  prevention: {
+    ...everyPrevention,
+    consumer: repairsConsumer,
+    'way-back': hasWayBackOrIsFirstRun,
+    'no-failed-return': noReturnHasFailed,
+    'no-migration': isNotMigrating,
+    'no-long-task': replacesNoLongTask,
+    dependencies: ignoringPredictions(otherDependenciesAreUp),
+  },
   answers: checksOfChange,
 };
 
@@ -243,22 +303,27 @@ const rows: readonly Row[] = [
   giveBack,
 ];
 
+const isRenewal = (plan: Plan, { inventory }: Topology): boolean =>
+  plan.kind === renewal.of && plan.prevents !== undefined && surgedWorkloadOf(plan, inventory) !== undefined;
+
 /** The first row that fits a plan is its only one. A plan without a row never runs alone on evidence. */
-export function rowOf(planKind: PlanKind, { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>) {
+export function rowOf(plan: Plan, { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>) {
   if (targets.length === 0) return undefined;
-  return rows.find(({ of, isMove }) => of === planKind && targets.every((target) => isMove(target, topology)));
+  if (isRenewal(plan, topology)) return renewal;
+  return rows.find(({ of, isMove }) => of === plan.kind && targets.every((target) => isMove(target, topology)));
 }
 
 /** The checks that a permitted plan need not pass. */
 export function checksAnsweredFor(
-  planKind: PlanKind,
+  plan: Plan,
   granted: GrantKind,
   { targets, topology }: Pick<EvidenceCase, 'targets' | 'topology'>,
 ): readonly string[] {
+  if (isRenewal(plan, topology)) return renewal.answers;
   // A plan's first action changes the state of its target, so the kind that was granted tells a start from a restart.
   const row = rows.find(
     ({ kind, of, isMove, trial }) =>
-      of === planKind &&
+      of === plan.kind &&
       (granted === 'trial' ? trial && targets.every((target) => isMove(target, topology)) : kind === granted),
   );
   return [...(row?.answers ?? []), ...(granted === 'trial' ? [] : (row?.answersIfProven ?? []))];

@@ -55,7 +55,7 @@ export function establishEvidence(
     return trials || evidence?.kind !== 'trial' ? evidence : undefined;
   }
   const observed = withoutDraftedCounts(evidenceCaseOf(sources, plan, facts, nowMs));
-  const row = rowOf(plan.kind, observed);
+  const row = rowOf(plan, observed);
   if (row === undefined) return undefined;
   const given = { ...observed, checksOfReturn: () => checksOfReturn(row.kind) };
   const fits = (kind: GrantKind) => plan.steps.every(({ action }) => kindsProvableFor(action.name).includes(kind));
@@ -72,9 +72,17 @@ export function establishEvidence(
     row.proof && fits(row.kind)
       ? evidenceOf(row.kind, [...source, ...always(), ...measure(row.proof, given)])
       : undefined;
-  if (!trials || !row.trial || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
+  if (!trials || provenKindOf(proof) !== 'none' || !fits('trial')) return proof;
+  // The measured growth is the evidence, so a prevention need not be anybody's first choice. The model can still object.
+  const prevention: PlanEvidence | undefined =
+    plan.prevents && row.prevention
+      ? { ...evidenceOf('trial', [...always(), ...measure(row.prevention, given)]), isPrevention: true }
+      : undefined;
+  if (!row.trial || provenKindOf(prevention) !== 'none') return prevention ?? proof;
   const choice = { name: 'first-choice', ...isFirstChoice(sources.knowledge, plan, given.topology, given.nowMs) };
-  return evidenceOf('trial', [...always(), ...measure(row.trial, given), choice]);
+  const trial = evidenceOf('trial', [...always(), ...measure(row.trial, given), choice]);
+  // Once work is harmed, the failure can no longer be prevented, and the plan is judged as any other.
+  return prevention && !trial.conditions.some(({ name, holds }) => name === 'harm' && holds) ? prevention : trial;
 }
 
 const measure = (tests: Conditions, given: EvidenceCase): EvidenceCondition[] =>
@@ -114,6 +122,7 @@ function evidenceCaseOf(
     facts,
     journal: journalFactsOf({ knowledge, monitor, plan, workloadIds, nowMs }),
     known: analysis.known,
+    resources: analysis.resources,
     replicas: guard.replicas,
     signals: activeSignals(analysis).filter(countsAs.queried),
   };

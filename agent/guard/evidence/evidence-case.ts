@@ -9,6 +9,7 @@ import type { Sli } from '../../../model/telemetry/sli.ts';
 import { secondMs } from '../../../model/time.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { KnownInstances } from '../../analyze/detectors/instance-state.ts';
+import type { ResourceState } from '../../analyze/predict/resources/tracks.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { isTaskQueueBehind } from '../../analyze/services/symptoms.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
@@ -24,7 +25,7 @@ import type { JournalFacts } from './journal-facts.ts';
  * model has said or chosen, so the fields of the plan, the facts and the journal are listed one by one.
  */
 export interface EvidenceCase extends ServiceScope {
-  readonly plan: Pick<Plan, 'decisionId' | 'steps' | 'undoes'>;
+  readonly plan: Pick<Plan, 'decisionId' | 'steps' | 'undoes' | 'prevents'>;
   /** The effect of each action on its own target. */
   readonly targets: readonly Effect[];
   /** The workloads that the plan changes, and the instances that it starts or interrupts. */
@@ -36,6 +37,7 @@ export interface EvidenceCase extends ServiceScope {
   >;
   readonly journal: JournalFacts;
   readonly known: KnownInstances;
+  readonly resources: ResourceState;
   readonly replicas: ReplicaHistory;
   /** The raised signals that rest on no text. */
   readonly signals: readonly Signal[];

@@ -9,6 +9,7 @@ import { minuteMs } from '../../../model/time.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { indexInventory } from '../../monitor/inventory-index.ts';
 import { failedCheck, passedCheck } from '../check.ts';
+import { unreviewedCliff } from '../evidence/prevention.ts';
 import type { GuardContext } from '../guard-input.ts';
 import { declaredSurgeOf, mustRunOnce, surgeLabelFor } from '../run-once.ts';
 
@@ -29,6 +30,12 @@ const recheckMs = 5 * minuteMs;
 export function checkDue({ plan: { waits } }: GuardContext): GuardCheck[] {
   if (waits === undefined) return [];
   return [failedCheck('due', 'deny', 'GUARD_NOT_DUE', templated(texts.waits), recheckMs)];
+}
+
+/** Whatever a rule grants, nothing runs alone for a limit that only the model calls a cliff, until work is harmed. */
+export function checkCliff({ plan, granted }: GuardContext): GuardCheck[] {
+  if (!plan.prevents?.isCliffUnreviewed || granted !== undefined) return [];
+  return [failedCheck('cliff', 'ask', 'GUARD_EVIDENCE', templated(unreviewedCliff))];
 }
 
 /** An approver needs time to answer, so a plan that asks does not wait until it is due. It runs once it is approved. */

@@ -1,4 +1,5 @@
 import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
+import type { Exhaustion } from '../../../model/prediction/exhaustion.ts';
 import { type Forecast, limitForecastTtlMs } from '../../../model/prediction/forecast.ts';
 import { percentText } from '../../../model/text.ts';
 import { ago, nameOf, span } from './figures.ts';
@@ -9,7 +10,10 @@ export function forecastFacts(scope: BriefScope): string[] {
   const { forecasts, predictions } = scope.agent.knowledge;
   const limits = [...forecasts.values()].flatMap((forecast) => {
     const { atMs, limit, entity, standsForMs = limitForecastTtlMs } = forecast;
-    if (limit?.crossMsP50 == null || scope.nowMs - atMs >= standsForMs || !scope.concerns(entity)) return [];
+    if (scope.nowMs - atMs >= standsForMs || !scope.concerns(entity)) return [];
+    if (forecast.exhaustion?.doubt === 'no-limit')
+      return { inMs: Number.MAX_VALUE, text: describeExhaustion(scope, forecast.exhaustion, '') };
+    if (limit?.crossMsP50 == null) return [];
     const inMs = atMs + limit.crossMsP50 - scope.nowMs;
     return { inMs, text: describeLimit(scope, forecast, limit.value, inMs) };
   });
@@ -29,10 +33,15 @@ function describeLimit(scope: BriefScope, forecast: Forecast, limit: number, inM
   const when = inMs > 0 ? `in about ${span(inMs)}` : 'now';
   if (exhaustion === undefined)
     return `forecast: ${scope.quote(metric, 60)} of ${nameOf(entity)} reaches its limit of ${formatMetricValue(limit, unit)} ${when}`;
-  const { title, reasons, sinceMs, version, recurs } = exhaustion;
+  return describeExhaustion(scope, exhaustion, ` ${when}`);
+}
+
+function describeExhaustion(scope: BriefScope, exhaustion: Exhaustion, when: string): string {
+  const { title, reasons, sinceMs, version, recurs, doubt } = exhaustion;
   const parts = [
-    `forecast: ${scope.quote(title, 140)} ${when}`,
+    `forecast: ${scope.quote(title, 140)}${when}`,
     ...reasons.slice(0, 2).map((reason) => scope.quote(reason, 160)),
+    ...(doubt === undefined ? [] : ['no limit is known at which work fails']),
     `the growth began ${ago(scope, sinceMs)}${version ? `, with version ${scope.quote(version, 60)}` : ''}`,
     ...(recurs ? [`it has happened ${recurs.times} times, about every ${span(recurs.everyMs)}`] : []),
   ];

@@ -11,7 +11,7 @@ import { isDeletedPeer } from '../brief/workloads-of-brief.ts';
 import { type Candidate, candidateOf } from '../candidate.ts';
 import { readerOfTeams, teamsOfIncident } from '../model/team-reader.ts';
 import type { Fault } from '../moves/fault.ts';
-import { runsUnattended } from '../ranking/readiness.ts';
+import { willRunUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 import { changesUndoneBy } from '../sources/draft-choice.ts';
 import { offersForChoice } from '../sources/model-choices.ts';
@@ -45,7 +45,7 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
   const planned = ofRules.map(({ draft }) => choiceOf(draft, topology));
   // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
   const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
-  const unattended = applyVetoes(ofRules, situation).kept.filter(runsUnattended);
+  const unattended = applyVetoes(ofRules, situation).kept.filter(willRunUnattended);
   const all: readonly (MenuChoice & { isLargerSize?: boolean })[] = [...ownPlans, ...general].filter(
     (choice, index, list) => list.findIndex((other) => isSameChoice(choice, other)) === index,
   );
@@ -126,7 +126,7 @@ function rulingOn(
   const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
   const draft = candidates[0]?.draft ?? null;
   const isPermitted = (candidate: Candidate, index: number) =>
-    refusals[index] === null && candidate.evidence === 'model' && runsUnattended(candidate);
+    refusals[index] === null && candidate.evidence === 'model' && willRunUnattended(candidate);
   if (situation.agent.options.advice?.plans && candidates.some(isPermitted)) return { ...auto, draft };
   const asking = candidates[refusals.indexOf(null)];
   if (asking !== undefined) return { verdict: 'ask', why: whyAsking(choice, asking, situation), draft };

@@ -39,10 +39,14 @@ export function callsForRepair(services: ServiceScope, signal: Signal): boolean 
   );
 }
 
-/** The workload that holds what a signal says will run out; null if none is measured to. */
+/**
+ * The workload whose own metrics suggest that it holds what a signal says will run out; null if there is none. A client
+ * that the server's sockets show is restarted by the playbooks for leaks.
+ */
 export function predictedHolderOf({ analysis }: AgentStateForPlanner, signal: Signal): string | null {
   if (exhaustionOfSignal(signal) === undefined) return null;
-  return leadingTrack(tracksOf(analysis.resources, signal.entity, signal.metric ?? ''))?.holder?.id ?? null;
+  const holder = leadingTrack(tracksOf(analysis.resources, signal.entity, signal.metric ?? ''))?.holder;
+  return holder && !holder.instanceIds ? holder.id : null;
 }
 
 /** Null if the incident only predicts harm or is recovering. */

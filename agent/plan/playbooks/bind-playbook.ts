@@ -82,7 +82,7 @@ export function proposePlans(input: PlanDraftingInput): PlanDrafts {
       if (draft !== null) drafts.push(draft);
     }
   }
-  for (const cause of unnamedLeaks(input.incident, input.diagnosis, facts.signals)) {
+  for (const cause of unnamedLeaks(input.incident, input.diagnosis, facts)) {
     const timed = input.playbooks.filter((playbook) => playbook.due && isPlaybookTriggeredBy(playbook, cause));
     drafts.push(...timed.flatMap((playbook) => draftPlan(input, playbook, cause, topology, facts) ?? []));
   }
@@ -193,7 +193,7 @@ function draftPlan(
       ...(playbook.verify.inconclusive === 'hold' ? { inconclusive: 'hold' } : {}),
       ...(playbook.verify.afterwards === 'undo' ? { afterwards: 'undo' } : {}),
     },
-    ...preventionOf(playbook, cause, facts),
+    ...preventionOf(playbook, cause, input.incident, facts),
     cooldownMs: playbook.trigger.cooldownMs,
     ...(playbook.trigger.backOffMs !== undefined && { backOffMs: playbook.trigger.backOffMs }),
     risk: playbook.risk,

@@ -1,7 +1,6 @@
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { statement } from '../../../model/statement.ts';
-import { metricLimitOf } from '../../analyze/detectors/limits.ts';
-import { tracksOf } from '../../analyze/predict/resources/tracks.ts';
+import { reliefAfter } from '../../analyze/predict/resources/relief.ts';
 import {
   type ConditionFunction,
   NoDataError,
@@ -12,14 +11,11 @@ import { valueOrNoDataError } from '../conditions/series-functions.ts';
 import { workloadInstances } from '../conditions/workload-functions.ts';
 import { isPredictionDue, predictionsFor } from './predictions.ts';
 
-/** A smaller fall, as a share of the limit, may be noise. */
-const reliefRatioMin = 0.05;
-
 export const resourceConditionFunctions: ConditionFunction[] = [
   {
     signature: 'resource.runsOut(Entity, string): bool',
     means:
-      'a resource of this name, such as `disk`, is full or predicted to run out within its notice; `leak` stands for any that grows without more load and that a restart frees',
+      'a resource of this name, such as `disk`, is full or predicted to run out within its notice; `leak` stands for any that grows without more load and that a restart frees, also the connections that this client holds at a server',
     call: (facts, entity, what) => predictionsFor(facts, entity, what).length > 0,
   },
   {
@@ -55,18 +51,12 @@ export const resourceConditionFunctions: ConditionFunction[] = [
   },
 ];
 
-function isRelieved(facts: PlaybookConditionFacts): boolean {
-  const { decision, analysis } = facts;
+function isRelieved({ decision, analysis }: PlaybookConditionFacts): boolean {
   const before = decision?.plan.prevents;
   if (!decision || before === undefined || decision.actions.size === 0) throw new NoDataError(statement('no-sample'));
-  const { entity, metric } = before;
   const actedAtMs = Math.max(...decision.actions.values().map(({ atMs }) => atMs));
-  // An engine and a server may count differently, so the source that measured it before measures it again.
-  const track = tracksOf(analysis.resources, entity, metric).find(({ isQueried }) => isQueried === before.isQueried);
-  const limit = track?.limit ?? metricLimitOf(requireTopology(facts), [], entity, metric);
-  if (track === undefined || limit === null || track.sampledAtMs <= actedAtMs)
-    throw new NoDataError(statement('awaits-samples', { entity: entity.id, metric }));
-  // A warm-up is listed with a short time left, but raises no finding.
-  const leftMs = track.finding === null ? Number.POSITIVE_INFINITY : (track.forecast?.limit?.crossMsP50 ?? 0);
-  return track.predictor.used / limit <= before.usedRatio - reliefRatioMin && leftMs > before.leftMs;
+  const relief = reliefAfter(analysis.resources, before, actedAtMs);
+  if (relief === null)
+    throw new NoDataError(statement('awaits-samples', { entity: before.entity.id, metric: before.metric }));
+  return relief.isRelieved;
 }

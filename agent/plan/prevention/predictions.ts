@@ -1,7 +1,11 @@
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import type { Prevention } from '../../../model/plan.ts';
 import type { Exhaustion } from '../../../model/prediction/exhaustion.ts';
+import { isStatedCliff } from '../../../model/prediction/limit.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
+import type { Signal } from '../../../model/signal.ts';
 import { dayMs, hourMs } from '../../../model/time.ts';
+import { watchMsFor } from '../../analyze/predict/resources/relief.ts';
 import {
   leadingTrack,
   type ResourceTrack,
@@ -24,7 +28,7 @@ export const anyLeak = 'leak';
 
 function predictionOf(track: ResourceTrack | undefined): Prediction[] {
   const { exhaustion, limit } = track?.forecast ?? {};
-  if (track === undefined || exhaustion === undefined || !limit) return [];
+  if (track === undefined || exhaustion === undefined || !limit || exhaustion.doubt) return [];
   const { outlook } = track.predictor;
   return [
     {
@@ -39,26 +43,61 @@ function predictionOf(track: ResourceTrack | undefined): Prediction[] {
   ];
 }
 
+/** The predicted failures behind these signals, soonest first. Growth that is not known to end in a failure has none. */
+export function predictionsOfSignals(
+  { analysis }: Pick<PlaybookConditionFacts, 'analysis'>,
+  signals: readonly Signal[],
+): Prediction[] {
+  return signals
+    .filter((signal) => exhaustionOfSignal(signal) !== undefined)
+    .flatMap(({ entity, metric }) => predictionOf(leadingTrack(tracksOf(analysis.resources, entity, metric ?? ''))))
+    .sort((a, b) => a.soonestMs - b.soonestMs);
+}
+
+/** The instances whose restart would give a resource back: the clients that hold it, or else the one that leaks. */
+export function leakersOf({ track, exhaustion }: Prediction): readonly string[] {
+  return track.holder?.instanceIds ?? (exhaustion.pattern === 'leak' ? [track.entity.id] : []);
+}
+
 /**
  * The entity's predictions, soonest first. They are found through the signals, so that a plan is drafted on no weaker
  * evidence than it claims.
  * @param what a resource's name or `anyLeak`; by default every resource
  */
 export function predictionsFor(facts: PlaybookConditionFacts, entity: EntityRef, what?: string): Prediction[] {
-  return facts.signals
-    .filter((signal) => isSameEntity(signal.entity, entity) && exhaustionOfSignal(signal) !== undefined)
-    .flatMap(({ metric }) => predictionOf(leadingTrack(tracksOf(facts.analysis.resources, entity, metric ?? ''))))
-    .filter(({ exhaustion: { pattern, resource } }) =>
-      what === anyLeak ? pattern === 'leak' : what === undefined || resource === what,
-    )
-    .sort((a, b) => a.soonestMs - b.soonestMs);
+  if (what === anyLeak)
+    return predictionsOfSignals(facts, facts.signals).filter(
+      (found) => entity.kind === 'instance' && leakersOf(found).includes(entity.id),
+    );
+  const own = facts.signals.filter((signal) => isSameEntity(signal.entity, entity));
+  return predictionsOfSignals(facts, own).filter(
+    ({ exhaustion }) => exhaustion.resource === (what ?? exhaustion.resource),
+  );
+}
+
+/** What a plan records of the prediction that it answers. */
+export function preventionRecordOf(facts: PlaybookConditionFacts, own: Prediction): Prevention {
+  const { track, exhaustion, limit, leftMs } = own;
+  const { entity, metric, isQueried, workloadId, firstLimit, predictor } = track;
+  const ratioPerMs = limit > 0 ? (predictor.outlook?.growth?.perMs ?? 0) / limit : 0;
+  // The next replica must not wait for that watch.
+  const isLast = replicasAfter(facts, own).length === 0 && leakersOf(own).length <= 1;
+  const watchMs = isLast ? watchMsFor(ratioPerMs) : undefined;
+  return {
+    ...{ entity, metric, isQueried, limit, leftMs, ratioPerMs },
+    usedRatio: limit > 0 ? exhaustion.used / limit : 0,
+    ...(watchMs !== undefined && { watchMs }),
+    ...(workloadId !== null && { workloadId }),
+    ...(track.role === 'usage' && !isStatedCliff(firstLimit) && { isCliffUnreviewed: true }),
+    ...(exhaustion.recurs && { recurs: true }),
+  };
 }
 
 export function isPredictionDue(facts: PlaybookConditionFacts, own: Prediction): boolean {
   const { track, exhaustion } = own;
   if (exhaustion.stage === 'full') return true;
-  const isLeak = exhaustion.pattern === 'leak';
-  const isAlone = facts.topology?.workloads.get(track.workloadId ?? '')?.desired === 1;
+  const isLeak = leakersOf(own).length > 0;
+  const isAlone = facts.topology?.workloads.get(track.holder?.id ?? track.workloadId ?? '')?.desired === 1;
   const lead = isLeak ? remedyLeads[isAlone ? 'restartOnlyReplica' : 'restart'] : remedyLeads.other;
   // The last sample may be two intervals old by the time that it is acted on.
   const neededMs = lead.neededMs + 2 * track.cadenceMs;

@@ -3,6 +3,7 @@ import type { Candidate } from '../candidate.ts';
 import type { Situation } from '../situation.ts';
 import { byEvidence, byUnattendedCure } from './by-evidence.ts';
 import { byModel } from './by-model.ts';
+import { byPrevention } from './by-prevention.ts';
 import { byUrgency } from './by-urgency.ts';
 import { byWaitOfCause } from './by-wait.ts';
 import type { Contest, Criterion, RankKey } from './criterion.ts';
@@ -10,6 +11,7 @@ import { fleetDoubtOf } from './priors.ts';
 
 /** The first that tells two candidates apart decides. */
 const criteria: readonly Criterion[] = [
+  byPrevention,
   byModel,
   byUnattendedCure,
   byEvidence,

@@ -28,13 +28,19 @@ export function waitFor(obstacles: readonly GuardCheck[]): Wait {
 
 export const runsUnattended = ({ obstacles }: Candidate): boolean => waitFor(obstacles) === waits.nothing;
 
+const isOnlyEarly = ({ code }: GuardCheck): boolean => code === 'GUARD_NOT_DUE';
+
+/** As `runsUnattended`, and also true for a prevention that only waits for its moment. */
+export const willRunUnattended = ({ obstacles }: Candidate): boolean =>
+  waitFor(obstacles.filter((check) => !isOnlyEarly(check))) === waits.nothing;
+
 /** In mode `observe`, the agent shows what it would ask for. */
 export const obstaclesInAnyMode = ({ obstacles }: Candidate): GuardCheck[] =>
   obstacles.filter(({ code, effect }) => code !== 'GUARD_MODE' || effect !== 'deny');
 
 /** Why the guard or an engine denies a candidate for more than a short wait. */
 export function lastingDenialOf(candidate: Candidate): Statement | null {
-  const denial = obstaclesInAnyMode(candidate).find((check) => waitFor([check]) > waits.people);
+  const denial = obstaclesInAnyMode(candidate).find((check) => !isOnlyEarly(check) && waitFor([check]) > waits.people);
   return denial === undefined ? null : templated('{0}: {1}', denial.name, denial.why);
 }
 

@@ -9,6 +9,7 @@ import { actionsChosenIn } from '../model/advice.ts';
 import type { PlanDraft } from '../playbooks/bind-playbook.ts';
 import type { Situation } from '../situation.ts';
 import { draftChoice } from './draft-choice.ts';
+import { asPrevention } from './timed-moves.ts';
 
 const basis: MoveBasis = { source: 'model', why: templated(phrase('the language model chose it')) };
 
@@ -29,7 +30,10 @@ export function offersForChoice(situation: Situation, choice: MenuChoice, ofRule
     : ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice))?.draft;
   const general = moveScope && draftChoice(moveScope, choice, basis);
   // A move of the rules is the same plan as the general one, with a reason that the model did not give.
-  const drafts = [known && !(known.move && general) ? known : null, general && withModelsCause(general, situation)];
+  const drafts = [
+    known && !(known.move && general) ? known : null,
+    general && asPrevention(withModelsCause(general, situation), situation),
+  ];
   return drafts.flatMap((draft) => (draft ? { draft: { ...draft, origin: 'model' }, isModelsChoice: true } : []));
 }
 

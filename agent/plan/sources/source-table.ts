@@ -9,6 +9,7 @@ import { movesFromLooks } from './looks.ts';
 import { modelChoices } from './model-choices.ts';
 import { playbookPlans } from './playbooks.ts';
 import { movesFromPrecedents } from './repeat-repairs.ts';
+import { asPrevention } from './timed-moves.ts';
 import { undoOfBlamedChanges } from './undo.ts';
 
 interface Source {
@@ -43,5 +44,6 @@ export function offersOfRules(situation: Situation): Offer[] {
   return sources
     .filter(({ optIn }) => optIn === undefined || policy[optIn])
     .flatMap(({ propose }) => propose(situation))
-    .filter(({ draft }) => areOptInActionsGranted(draft, policy));
+    .filter(({ draft }) => areOptInActionsGranted(draft, policy))
+    .map((offer) => ({ ...offer, draft: asPrevention(offer.draft, situation) }));
 }

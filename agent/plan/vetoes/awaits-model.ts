@@ -6,7 +6,7 @@ import { grantsTrials } from '../../policy/grants-trials.ts';
 import type { Candidate, Veto } from '../candidate.ts';
 import { incidentPlanningOf, isModelReading } from '../planner-state.ts';
 import { openModelProposalOf } from '../proposals/state.ts';
-import { runsUnattended } from '../ranking/readiness.ts';
+import { runsUnattended, willRunUnattended } from '../ranking/readiness.ts';
 import type { Situation } from '../situation.ts';
 
 /**
@@ -28,6 +28,8 @@ export const awaitsModel: Veto = (candidate, situation) => {
 
 /** Under a policy that grants trials, an undo or a restart waits for the reply even if it is proven, since the model may object. */
 function runsWithoutModel(candidate: Candidate, { agent }: Situation, isReading: boolean): boolean {
+  // A prevention that is not due yet leaves the model its time, and tells on-call that the failure is taken care of.
+  if (candidate.draft.waits !== undefined) return willRunUnattended(candidate);
   const action = candidate.draft.choice?.action;
   const mayObject = isReading && (action === 'undo' || action === 'restart') && grantsTrials(agent.guard.policy);
   return !mayObject && runsUnattended(candidate);

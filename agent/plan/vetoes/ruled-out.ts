@@ -5,7 +5,7 @@ import { isAlike, isSameChoice } from '../../guard/menu-choices.ts';
 import type { Veto } from '../candidate.ts';
 import { choiceOf } from '../menu/choices.ts';
 import { actionsChosenIn, endsWithoutAction } from '../model/advice.ts';
-import { runsUnattended } from '../ranking/readiness.ts';
+import { runsUnattended, willRunUnattended } from '../ranking/readiness.ts';
 
 /**
  * With `llm.plans`, the rules offer nothing that the model has called harmful. If the model wants to wait or to hand over,
@@ -21,7 +21,7 @@ export const ruledOutByModel: Veto = (candidate, { advice, topology }) => {
   if (obstacles.length === 1 && obstacles[0]?.code === 'GUARD_MODEL_OBJECTS') return null;
   if (advice.ruledOut.some((harmful) => isAlike(harmful, choice, topology)))
     return templated(phrase('the language model expects it to do harm'));
-  return endsWithoutAction(advice) && !runsUnattended(candidate)
+  return endsWithoutAction(advice) && !willRunUnattended(candidate)
     ? templated(phrase('the language model advises against any other action'))
     : null;
 };

@@ -83,10 +83,16 @@ export function forecastsText(view: ForecastsView, layout: ForecastLayout = {}):
   const summary = t`Other series, forecast 1 h ahead: ${others}. List them with homeostat forecast --all`;
   return [
     breaksNextLines(view.breaksNext, shown, view.horizonMs).join('\n'),
+    ...notWatchedTexts(view, width),
     ...(isAll && view.forecasts.length > 0 ? [seriesTable(view.forecasts, layout)] : []),
     ...(!isAll && others > 0 ? [hanging('', summary, width).join('\n')] : []),
     ...capacityTexts(view),
   ].join('\n\n');
+}
+
+function notWatchedTexts({ notWatched = [] }: ForecastsView, width: number): string[] {
+  if (notWatched.length === 0) return [];
+  return [[t`NOT WATCHED`, ...notWatched.flatMap(({ text }) => hanging('· ', text, width))].join('\n')];
 }
 
 function capacityTexts({ capacity = [], nodeGroups = [] }: ForecastsView): string[] {

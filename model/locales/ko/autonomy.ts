@@ -180,8 +180,8 @@ export const autonomyTexts = {
   'it is trial {0} of at most {1}': '최대 {1}번 중 {0}번째 시도입니다',
   '{0} were already tried unattended': '{0}을(를) 이미 자동으로 시도했습니다',
   'the language model has named a risk of this plan': '언어 모델이 이 계획의 위험을 지적했습니다',
-  'Work is harmed, and this action costs little if it is wrong.':
-    '작업에 피해가 있고, 이 조치는 틀려도 비용이 작습니다.',
+  'Work is harmed or about to be, and this action costs little if it is wrong.':
+    '작업에 피해가 있거나 곧 발생하며, 이 조치는 틀려도 비용이 작습니다.',
   '{0}, or as a trial while work is harmed': '{0}, 또는 작업이 피해를 입는 동안 시험 조치로',
   'as a trial while work is harmed': '작업이 피해를 입는 동안 시험 조치로',
   'if a replica is killed at its memory limit': '복제본이 메모리 한도에서 종료되면',

@@ -1,3 +1,4 @@
+import type { LimitDoubt } from '../../prediction/limit.ts';
 import { type ExhaustionPattern, resourceKindOf } from '../../prediction/resource.ts';
 import { formatAmountOfTimeUnit } from '../../text.ts';
 import { dayMs, hourMs, minuteMs } from '../../time.ts';
@@ -52,16 +53,37 @@ const isOwnEntity = ({ entity, resource }: NamedResource & { entity: string }): 
 export const exhaustionMessages = {
   /** The explanation of a signal. Diagnosis and titles read the other values. */
   'runs-out': (
-    it: NamedResource & { pattern: ExhaustionPattern; isFull: boolean; peersAlike: boolean; all: readonly string[] },
+    it: NamedResource & {
+      pattern: ExhaustionPattern;
+      isFull: boolean;
+      peersAlike: boolean;
+      doubt?: LimitDoubt;
+      clientIds?: readonly string[];
+      all: readonly string[];
+    },
   ) => (it.pattern === 'expiry' ? it.all.join('; ') : `${formatResource(it)} ${it.all.join('; ')}`),
-  'will-run-out': (it: NamedResource & { entity: string }) =>
-    isOwnEntity(it) ? t`${it.entity} will run out` : t`${it.entity} will run out of ${formatResource(it)}`,
+  'will-run-out': (it: NamedResource & { entity: string; doubt?: LimitDoubt }) => {
+    if (it.doubt === 'no-limit') return t`${it.entity} uses ever more ${formatResource(it)}`;
+    if (it.doubt === 'unknown-kind') return t`${it.entity} may run out of ${formatResource(it)}`;
+    return isOwnEntity(it) ? t`${it.entity} will run out` : t`${it.entity} will run out of ${formatResource(it)}`;
+  },
   'has-run-out': (it: NamedResource & { entity: string }) =>
     isOwnEntity(it) ? t`${it.entity} has run out` : t`${it.entity} has run out of ${formatResource(it)}`,
   'will-expire': ({ entity }: { entity: string }) => t`${entity} will expire`,
   'has-expired': ({ entity }: { entity: string }) => t`${entity} has expired`,
   'resource-grows': (it: Usage & { perMs: number; overMs: number }) =>
     t`${formatUsage(it)}, ${formatGrowth(it.perMs, it.unit, it.overMs)} for ${formatTimeLeft(it.overMs)}`,
+  'grows-without-limit': (it: Omit<Usage, 'limit'> & { perMs: number; overMs: number }) =>
+    t`${formatResourceAmount(it.used, it.unit)}, ${formatGrowth(it.perMs, it.unit, it.overMs)} for ${formatTimeLeft(it.overMs)}`,
+  'resource-consumer': (it: { kind: 'process' | 'peer' | 'path'; text: string; gained: number; unit: string }) => {
+    const gained = formatResourceAmount(it.gained, it.unit);
+    if (it.kind === 'path') return t`${it.text} has grown by ${gained}`;
+    return it.kind === 'peer'
+      ? t`its connections with ${it.text} have grown by ${gained}`
+      : t`the process ${it.text} has taken ${gained} more`;
+  },
+  'usage-fell': (it: NamedResource & { from: number; to: number }) =>
+    t`${formatResource(it)} fell from ${Math.round(100 * it.from)} % to ${Math.round(100 * it.to)} % of the limit`,
   'resource-stalls': (it: Usage) => t`${formatUsage(it)}, and not falling`,
   'resource-full': (it: Usage) => t`${formatUsage(it)} in use`,
   'runs-out-in': (it: { inMs: number; soonestMs: number; latestMs: number }) =>

@@ -82,6 +82,13 @@ describe('a restart', () => {
     expect(cluster.sent()).toContain('page SEV2');
   });
 
+  test('is planned for growth that goes on through a lull, although the load has risen overall', () => {
+    const used = (minutes: number) => 0.4 + 0.03 * Math.max(0, minutes - 5);
+    const load = (minutes: number) => (minutes > 9 && minutes < 11.5 ? 5 : 10 + 3 * minutes);
+    const cluster = new GrowingCluster({ resource: 'descriptors', used, load, replicas: 2 }).run(24);
+    expect(cluster.did().toSorted()).toEqual(restarts.slice(0, 2));
+  });
+
   test('that frees nothing has failed', () => {
     const cluster = new GrowingCluster({ resource: 'memory', used: leak, replicas: 3, isIncurable: true }).run(44);
     expect(cluster.outcomes()[0]).toBe('failed');

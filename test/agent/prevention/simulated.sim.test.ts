@@ -38,8 +38,8 @@ test('the only gateway is renewed behind a second one, and no SLO time is lost',
     killed: [],
     notes: [
       { kind: 'notice' },
-      { kind: 'notice', title: expect.stringMatching(/^Scaled gateway/) },
       { kind: 'resolve' },
+      { kind: 'notice', title: expect.stringMatching(/^Scaled gateway/) },
     ],
     lostMs: 0,
   });

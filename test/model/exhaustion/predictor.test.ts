@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { ExhaustionCalibration, gradeOf } from '../../../model/prediction/calibration.ts';
 import { ExpiryTracker } from '../../../model/prediction/expiry.ts';
+import { findOpenGrowth } from '../../../model/prediction/open-growth.ts';
 import { ExhaustionPredictor, type Outlook } from '../../../model/prediction/predictor.ts';
 import { resourceMetric, resourceOfMetric, resourceType } from '../../../model/prediction/resource.ts';
 import { UsageHistory } from '../../../model/prediction/usage-history.ts';
@@ -71,6 +72,47 @@ describe('a healthy program is left alone', () => {
   ])('%s', (_, name, forMs, percent) => {
     expect(follow(name, forMs, percent).raises).toEqual([]);
   });
+});
+
+test.each([
+  ['after a quiet start', 5],
+  ['from the start of its process', 0],
+])('a leak of 11 min %s is predicted 2 min ahead from one sample a minute, under a varying load', (_, quietMinutes) => {
+  const predictor = new ExhaustionPredictor();
+  const warnedAt = Array.from({ length: 11 + quietMinutes }, (_, index) => index - quietMinutes).find((at) => {
+    const minutes = Math.max(0, at);
+    predictor.observe(startMs + at * minute, 5 + (95 * (minutes + 0.3 * Math.sin(1.3 * minutes))) / 11);
+    return predictor.predict(resourceType('descriptors'), 100)?.state === 'predicted';
+  });
+  expect(warnedAt).toBeLessThanOrEqual(9);
+});
+
+test('growth up to a ceiling is no evidence of a leak beyond it', () => {
+  const predictedFrom = (circumstances: { ceiling?: number }) => {
+    const predictor = new ExhaustionPredictor();
+    return Array.from({ length: 100 }, (_, percent) => percent).find((percent) => {
+      predictor.observe(startMs + percent * 15_000, percent);
+      return predictor.predict(resourceType('memory'), 100, () => circumstances)?.state === 'predicted';
+    });
+  };
+  expect(predictedFrom({})).toBeLessThan(70);
+  expect(predictedFrom({ ceiling: 70 })).toSatisfy((percent) => percent > 85 && percent < 95);
+});
+
+test.each([
+  ['a steady rise of descriptors', '{item}', (minutes: number) => 20 + 30 * minutes, true],
+  ['a few more descriptors', '{item}', (minutes: number) => 20 + 2 * minutes, false],
+  ['a warm-up', '{item}', (minutes: number) => 400 - 380 * Math.exp(-minutes / 2), false],
+  ['memory that doubles', 'By', (minutes: number) => 2 ** 29 * (1 + minutes / 20), false],
+  ['memory that grows tenfold', 'By', (minutes: number) => 2 ** 27 * (1 + minutes / 2), true],
+])('without a limit, %s gets a notice only if it is large and lasts', (_, unit, usedAt, expected) => {
+  const history = new UsageHistory();
+  const notable = Array.from({ length: 50 }, (_, step) => {
+    const used = usedAt(Math.max(0, step / 2 - 5));
+    history.add(startMs + step * 30_000, used);
+    return findOpenGrowth({ history, used, unit, renewedAtMs: [] }, null, () => ({}))?.isNotable;
+  });
+  expect(notable.includes(true)).toBe(expected);
 });
 
 test('early growth is listed long before it is predicted', () => {

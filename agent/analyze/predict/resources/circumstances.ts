@@ -20,6 +20,7 @@ interface Scope {
 /** More replicas than this say no more. */
 const peersMax = 12;
 const loadFactorMin = 1.3;
+const lullSteps = 8;
 
 /** Reads the load, the other replicas, the program's own ceiling and the deploys over the time of a growth. */
 export function circumstancesOf(scope: Scope, growth: Growth): Circumstances {
@@ -27,11 +28,12 @@ export function circumstancesOf(scope: Scope, growth: Growth): Circumstances {
   if (scope.track.role === 'bound')
     return { riseNeeded: Math.max(0.25, noiseOf(growth, scope.limit)), fallNeeded: 0.6 };
   if (isBounded(scope, growth)) return { isBounded: true };
-  const { type, entity, startedAtMs } = scope.track;
+  const { type, entity, startedAtMs, ceiling } = scope.track;
   // More requests write more data, but the disk is no less full for it.
   const loadFactor = isData(type) ? undefined : loadFactorOf(scope, growth);
   const version = versionAtOnset(scope.track, growth);
   return {
+    ...(ceiling !== null && ceiling < scope.limit && { ceiling }),
     ...(loadFactor !== undefined && { loadFactor }),
     ...(entity.kind === 'instance' && comparePeers(scope, growth)),
     ...(version !== undefined && { version }),
@@ -94,7 +96,28 @@ function loadFactorOf(scope: Scope, { sinceMs, base, trough }: Growth): number |
   const keepsRising = last - third > 0.1 * rise && third > second;
   const factor = Math.min(99, last / Math.max(first, 1e-9));
   const grown = (base + (7 / 8) * (trough - base)) / (base + (trough - base) / 8);
-  return keepsRising && factor >= loadFactorMin && grown <= 1.25 * factor ? factor : 1;
+  const follows = keepsRising && factor >= loadFactorMin && grown <= 1.25 * factor;
+  return follows && !roseThroughLull(scope, sinceMs) ? factor : 1;
+}
+
+/**
+ * Usage that follows the load falls when the load does. Over hours, lulls are the daily cycle, and say nothing about a trend
+ * in the load.
+ */
+function roseThroughLull(scope: Scope, sinceMs: number): boolean {
+  const { sampledAtMs, predictor } = scope.track;
+  if (sampledAtMs - sinceMs > hourMs) return false;
+  const stepMs = (sampledAtMs - sinceMs) / lullSteps;
+  const steps = Array.from({ length: lullSteps }, (_, step) => {
+    const [fromMs, toMs] = [sinceMs + step * stepMs, sinceMs + (step + 1) * stepMs];
+    return {
+      load: loadOf(scope, fromMs, toMs) ?? Number.NaN,
+      used: predictor.history.range(fromMs, toMs)?.low ?? Number.NaN,
+    };
+  });
+  return steps.some((later, index) =>
+    steps.slice(0, index).some(({ load, used }) => later.load * loadFactorMin < load && later.used > used),
+  );
 }
 
 /** Requests or tasks per second; null if they are not measured. */

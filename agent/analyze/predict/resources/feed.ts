@@ -82,6 +82,8 @@ function feedReading(
   if (known?.isRead === false && isQueried)
     Object.assign(track, { predictor: new ExhaustionPredictor(), sampledAtMs: -Infinity });
   if (!track.isRead && role === 'usage') state.readKinds.add(readKindOf(track));
+  if (known === undefined)
+    track.isGauge = isQueried && context.monitor.commands.values().some(({ last }) => last.source === reading.source);
   track.isRead = true;
   track.type = type;
   const { engineInventory } = context.monitor;
@@ -109,10 +111,12 @@ function feedReading(
 function trackOfSeries(context: AnalysisContext, state: ResourceState, id: SeriesId): ResourceTrack | null {
   const { series } = context.monitor;
   const { entity, metric, unit } = seriesLabelsOf(series, id);
-  if (metricLimitOf(context.topology, context.slos, entity, metric) === null || state.tracks.size >= tracksMax)
-    return null;
-  const resource = metricLimitOf(context.topology, [], entity, metric) === null ? null : resourceOfMetric(metric);
   const isQueried = isQueriedSeries(series, id);
+  const hasLimit = (slos: AnalysisContext['slos']) => metricLimitOf(context.topology, slos, entity, metric) !== null;
+  // A setting may limit the memory of a container that has no limit of its own.
+  const isOfContainer = !isQueried && entity.kind === 'instance' && isMemoryUsage(metric);
+  if (!(isOfContainer || hasLimit(context.slos)) || state.tracks.size >= tracksMax) return null;
+  const resource = hasLimit([]) || !hasLimit(context.slos) ? resourceOfMetric(metric) : null;
   const identity = { entity, metric, isQueried, role: resource === null ? 'bound' : 'usage' } as const;
   const type =
     resource === null

@@ -31,7 +31,8 @@ export function takeResourceRecords(
 }
 
 function isDue(before: Forecast, forecast: Forecast): boolean {
-  if (before.exhaustion?.stage !== forecast.exhaustion?.stage || before.trust !== forecast.trust) return true;
+  const [was, is] = [before.exhaustion, forecast.exhaustion];
+  if (was?.stage !== is?.stage || was?.doubt !== is?.doubt || before.trust !== forecast.trust) return true;
   const ageMs = Math.abs(forecast.atMs - before.atMs);
   const leftMs = forecast.limit?.crossMsP50 ?? 0;
   const expectedMs = (before.limit?.crossMsP50 ?? 0) - ageMs;

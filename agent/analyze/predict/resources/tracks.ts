@@ -7,6 +7,8 @@ import {
 } from '../../../../model/prediction/calibration.ts';
 import { ExpiryTracker } from '../../../../model/prediction/expiry.ts';
 import type { Forecast } from '../../../../model/prediction/forecast.ts';
+import type { Consumer, Limit } from '../../../../model/prediction/limit.ts';
+import type { OpenGrowth } from '../../../../model/prediction/open-growth.ts';
 import { ExhaustionPredictor } from '../../../../model/prediction/predictor.ts';
 import type { ResourceType } from '../../../../model/prediction/resource.ts';
 import { withEnd } from '../../../../model/prediction/run-ends.ts';
@@ -27,6 +29,15 @@ export interface TrackIdentity {
   readonly isQueried: boolean;
 }
 
+/** The client that holds what a server runs out of. Restarting the server would not end such a leak. */
+export interface Holder {
+  /** The client's workload; null if nothing tells which client it is. */
+  readonly id: string | null;
+  /** Set if the server's own sockets show these replicas. Otherwise the client's metrics only suggest it. */
+  readonly instanceIds?: readonly string[];
+  readonly why: Statement;
+}
+
 /** One resource of one entity. */
 export interface ResourceTrack extends TrackIdentity {
   readonly key: string;
@@ -37,12 +48,20 @@ export interface ResourceTrack extends TrackIdentity {
   readonly expiry: ExpiryTracker | null;
   /** Fed by readings, which replace the series of the same name. */
   isRead: boolean;
+  /** An accepted command measures it. */
+  isGauge: boolean;
   /** Nothing but its scrapes shows that the entity exists. */
   isOnlyScraped: boolean;
   /** Whether an inventory has listed the instance. Series that are written to a server belong to no target. */
   wasListed: boolean;
-  /** Null if the inventory or an SLO has it. */
+  /** The limit that its readings give; null if the inventory, a setting or an SLO has it. */
   limit: number | null;
+  /** The limit that it meets first, as of its last prediction; null if none is known. */
+  firstLimit: Limit | null;
+  /** The last ceiling that was its first limit. */
+  ceiling: number | null;
+  /** Set while it grows without a known limit. */
+  openGrowth: OpenGrowth | null;
   sampledAtMs: number;
   cadenceMs: number;
   startedAtMs: number | null;
@@ -53,8 +72,11 @@ export interface ResourceTrack extends TrackIdentity {
   /** The current forecast, and the finding if it calls for an incident. */
   forecast: Forecast | null;
   finding: Finding | null;
-  /** The client behind a forecast growth in connections; its `id` is null if the clients' metrics do not tell. */
-  holder: { readonly id: string | null; readonly why: Statement } | null;
+  /** Who accounts for the forecast growth, if the samples show that. */
+  consumer: Consumer | null;
+  holder: Holder | null;
+  /** When a plan last acted on its prediction. */
+  treatedAtMs: number | null;
   /** When the last prediction ended, and whether the resource ran out; null if that cannot be known. */
   ended: { readonly atMs: number; readonly hasRunOut: boolean | null; readonly mayBeCleaned?: boolean } | null;
   /** How its last predictions ended, oldest first. */
@@ -77,7 +99,7 @@ export interface ResourceState {
   readonly changed: Set<ResourceTrack>;
   /** Histories from before the agent's restart, until their resource is seen. */
   readonly stored: Map<string, string>;
-  readonly storedAtMs: WeakMap<ResourceTrack, number>;
+  readonly lastStored: WeakMap<ResourceTrack, { atMs: number; dueAtMs: number; used: number }>;
   calibration: ExhaustionCalibration;
   /** The newest outcome that `calibration` knows. */
   calibratedOn: PredictionOutcome | undefined;
@@ -95,7 +117,7 @@ export function createResourceState(): ResourceState {
     written: new Map(),
     changed: new Set(),
     stored: new Map(),
-    storedAtMs: new WeakMap(),
+    lastStored: new WeakMap(),
     calibration: new ExhaustionCalibration(),
     calibratedOn: undefined,
     sweptAtMs: 0,
@@ -177,9 +199,13 @@ export function addTrack(
     predictor: new ExhaustionPredictor(),
     expiry: fields.role === 'expiry' ? new ExpiryTracker() : null,
     isRead: false,
+    isGauge: false,
     wasListed: false,
     isOnlyScraped: false,
     limit: null,
+    firstLimit: null,
+    ceiling: null,
+    openGrowth: null,
     sampledAtMs: Number.NEGATIVE_INFINITY,
     cadenceMs: 0,
     startedAtMs: null,
@@ -188,7 +214,9 @@ export function addTrack(
     predictedUsed: Number.NaN,
     forecast: null,
     finding: null,
+    consumer: null,
     holder: null,
+    treatedAtMs: null,
     ended: null,
     results: noResults,
   };
