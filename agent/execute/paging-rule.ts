@@ -99,7 +99,8 @@ export function reasonToPage(
   const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
   if (isHarmDue && !isTrialAwaited() && !isBeingPlanned) return 'harm';
 
-  if (lacksRepair(scope, incident, nowMs)) return 'unhandled';
+  // Harm is about to page by itself, and with a higher severity, which would page twice.
+  if (harmSinceMs === null && lacksRepair(scope, incident, nowMs)) return 'unhandled';
   if (unhandledMs < unhandledMsMax) return null;
   // Proving a cause takes longer than 50 s, so an agent that repairs on proof has the whole time of rule 2.
   const mayStartTrial = harmSinceMs !== null && raised.some(showsHarm) && !(decision && isDecisionBlocked(decision));
