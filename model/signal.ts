@@ -193,8 +193,12 @@ export const signalKinds = Object.keys(table) as readonly SignalKind[];
 const doubtKinds = ['suspect-probe', 'new-errors', 'differs-after-change'] as const satisfies readonly SignalKind[];
 export type DoubtKind = (typeof doubtKinds)[number];
 
+/** Whether a signal says only that output has fallen behind a line that it used to follow. */
+export const isLag = ({ stop, harm }: Pick<Signal, 'stop' | 'harm'>): boolean => stop?.leaderId !== undefined && !harm;
+
 /** Whether a signal shows something unusual that the rules cannot call a fault, and that the language model is to judge. */
-export const isDoubt = ({ kind }: Pick<Signal, 'kind'>): boolean => (doubtKinds as readonly string[]).includes(kind);
+export const isDoubt = (signal: Pick<Signal, 'kind' | 'stop' | 'harm'>): boolean =>
+  (doubtKinds as readonly string[]).includes(signal.kind) || isLag(signal);
 
 /**
  * Whether this kind of signal alone may trigger a playbook. Log text, missing telemetry and informational signals may

@@ -3,11 +3,11 @@ import { describedPartOf, type RecordedChange, type SuspectChange } from '../../
 import { dataRiskOfUndo, whyNotUndoable } from '../../../model/changes/undo-bounds.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { isSameEntity } from '../../../model/entity.ts';
-import type { Diagnosis, Incident, RankedCause } from '../../../model/incident.ts';
+import { type Diagnosis, type Incident, isHighSeverity, type RankedCause } from '../../../model/incident.ts';
 import { placeOnlyCauses } from '../../../model/incidents/symptom-causes.ts';
 import { isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
-import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { isLag, type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
@@ -109,8 +109,10 @@ export function rankChanges(scope: Scope): SuspectChange[] {
   );
   const ranked = all.filter(({ change }) => !all.some((other) => supersedes(other, change)));
   const [best] = ranked;
+  // A lag may be harmless, until the model's finding of harm has raised its incident.
+  const isHarmless = (signal: Signal) => showsNoHarm(signal) || (isLag(signal) && !isHighSeverity(scope.incident));
   const likely =
-    best === undefined || best.score < scoreMin.likely || scope.signals.every(showsNoHarm)
+    best === undefined || best.score < scoreMin.likely || scope.signals.every(isHarmless)
       ? []
       : blamedWith(best, ranked, candidates, fault);
   const others = ranked.filter((other) => !likely.includes(other) && other.score >= scoreMin.listed);

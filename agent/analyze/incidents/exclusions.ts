@@ -2,7 +2,7 @@ import { flatMap } from '../../../model/collections/flat-map.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { hasSameItems } from '../../../model/collections/same-data.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { isDoubt, type Signal } from '../../../model/signal.ts';
+import { isDoubt, isLag, type Signal } from '../../../model/signal.ts';
 import type { RecoveryFacts } from '../../knowledge/recovery-facts.ts';
 import type { BaselineExclusions } from '../signals/exclusions.ts';
 import { withoutTrustSuffix } from '../signals/finding.ts';
@@ -29,12 +29,13 @@ export function buildBaselineExclusions(
 ): BaselineExclusions {
   registry.recovered = registry.recovered.filter(({ atMs }) => Math.abs(nowMs - atMs) < recoveredRetentionMs);
   // Security conditions are not excluded: a public host is scanned all day, and its baselines must keep learning.
-  // Nor are alerts, which may fire for weeks, or doubts, which are mostly harmless.
+  // Nor are alerts, which may fire for weeks, or doubts, which are mostly harmless. A lag is listed, since its
+  // detector follows it for as long as its incident is open.
   const isExcluded = (signal: Signal) =>
     isPushed(signal) === isPushed({ trust }) &&
     signal.condition?.security === undefined &&
     !isAlertSymptom(signal) &&
-    !isDoubt(signal);
+    (!isDoubt(signal) || isLag(signal));
   const open: Signal[] = [];
   for (const { signals } of registry.cases.values())
     for (const one of signals.values()) if (isExcluded(one)) open.push(one);

@@ -3,7 +3,7 @@ import { diagnosisConditions } from '../../../model/conditions/condition-lines.t
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
 import { type Diagnosis, type Incident, isHighSeverity } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
-import { isDoubt, type Signal, type SignalKind } from '../../../model/signal.ts';
+import { isDoubt, type Signal } from '../../../model/signal.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { isAnomalySignal } from '../../knowledge/signal-shapes.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
@@ -131,12 +131,16 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const isApart = isRollout && explaining !== undefined && isOlderOutage(explaining, group);
     const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
     if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
+    const wasDoubt = holdsOnlyDoubts(one);
     for (const other of held.slice(1)) over.push(mergeInto(registry, one, other, input.nowMs));
     for (const signal of group.signals) {
       one.signals.set(signal.id, signal);
       one.supersededSignalIds.delete(signal.id);
     }
     setSymptomsAside(one, group, input.nowMs);
+    // What the rules have found says more than the doubt that opened the incident.
+    if (wasDoubt)
+      one.incident = { ...one.incident, atMs: input.nowMs, entity: group.anchor, title: titleOf(group.anchor, group) };
     one.incident = refreshIncident(one, group, { topology, groups, ...input });
   }
   over.push(...correlateDoubts(registry, scope, unaccepted, input.excused, number));
@@ -282,11 +286,7 @@ function refreshIncident(
   const observed = topologyOf(monitor.observedInventory ?? topology.inventory);
   const losesWork = !isHighSeverity(old) && isOutageOfWork({ monitor, topology: observed, nowMs }, group.signals);
   const severity = Math.min(old.severity, signalSeverity, losesWork ? 2 : 4) as Incident['severity'];
-  // What the rules have found says more than the doubt that opened the incident.
-  const wasDoubt = old.title.code === 'trouble' && isDoubt({ kind: old.title.values.kind as SignalKind });
-  const { entity, title } = wasDoubt
-    ? { entity: group.anchor, title: titleOf(group.anchor, group) }
-    : subjectOf(one, group, groups);
+  const { entity, title } = subjectOf(one, group, groups);
   const same =
     severity === old.severity &&
     signalSeverity === (old.signalSeverity ?? severity) &&

@@ -3,6 +3,7 @@ import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import {
   type ConditionSignal,
   isConditionSignal,
+  isLag,
   type Signal,
   type SignalKind,
   signalTraits,
@@ -93,8 +94,9 @@ function raiseOrUpdate(track: Track, id: string, finding: Finding, nowMs: number
   }
   if (isConditionSignal(old)) return reviseCondition(track, old, finding, nowMs);
   const hasSeverityChanged = severity !== old.severity || (finding.harm && !old.harm);
+  const hasStopped = isLag(old) && !isLag(finding);
   const hasScoreGrown = score >= scoreGrowth * old.score && nowMs - old.atMs >= updateEveryMs;
-  if (!hasSeverityChanged && !hasScoreGrown) return null;
+  if (!hasSeverityChanged && !hasStopped && !hasScoreGrown) return null;
   const outage = outageOf(old, severity, nowMs);
   return { ...old, atMs: nowMs, score, severity, model, explanation, ...numbers, ...harm, ...stop, ...outage };
 }
