@@ -1,4 +1,5 @@
 import { isMonitoring } from '../agent/analyze/activity/witnesses.ts';
+import { startUpMs } from '../agent/analyze/services/symptoms.ts';
 import type { EngineQuerySubject, Inspector } from '../agent/integration.ts';
 import type { Monitor } from '../agent/monitor/monitor.ts';
 import { entityNamesBySource } from '../agent/monitor/subjects.ts';
@@ -92,7 +93,9 @@ export class PastLogs {
     // A container that was made after `fromMs` has one gap, before its start. Any other would pass for silence.
     const startedAtMs = Math.max(fromMs, instance.startedAtMs ?? 0);
     const hasGap = log.gaps.length > (startedAtMs > fromMs ? 1 : 0);
-    const wholeFromMs = Math.max(startedAtMs, ...containers.map(({ isCut, firstAtMs }) => (isCut ? firstAtMs : 0)));
+    // The lines of a start, and the pause after them, are not the usual output.
+    const servesFromMs = Math.max(fromMs, (instance.startedAtMs ?? 0) + startUpMs);
+    const wholeFromMs = Math.max(servesFromMs, ...containers.map(({ isCut, firstAtMs }) => (isCut ? firstAtMs : 0)));
     if (!hasGap && wholeFromMs < toMs && instance.state === 'running' && monitor.activity.of(instance.workloadId))
       this.#emit(source, [{ ...about, kind: 'activity', observedAtMs: toMs, logRead: { fromMs: wholeFromMs } }]);
     for (const { kept, firstAtMs, isCut } of containers.filter(({ kept }) => kept.length > 0)) {

@@ -25,6 +25,7 @@ import {
   unknownDemand,
   weigh,
 } from '../activity/witnesses.ts';
+import { catchUpMs } from '../incidents/timing.ts';
 import { withAllCallees, workloadRef } from '../services/service-graph.ts';
 import { failingLastsMs, hasLasted } from '../services/symptoms.ts';
 import type { AnalysisContext, Finding } from '../signals/finding.ts';
@@ -297,7 +298,14 @@ function isReported(context: AnalysisContext, { stopped, seenInId, subjectId, de
       : stopped.kind === 'read' || stopped.kind === 'usage';
   // Fewer lines say nothing without the demand, and the error lines have their own signals.
   if (mayBeChance || stopped.isPartial || lacksReplicas(context, subjectId)) return false;
-  return !isCounted(context, subjectId, demand) && accompaniedShareOf(stopped, context.nowMs) >= alwaysOnShare;
+  return !isCounted(context, subjectId, demand) && isAlwaysOn(context, seenInId, stopped);
+}
+
+/** The first work reaches a workload a while after its start. That wait is no sign of output that comes and goes. */
+function isAlwaysOn({ topology, nowMs }: AnalysisContext, id: string, stopped: StoppedActivity): boolean {
+  const starts = (topology.instancesOfWorkload.get(id) ?? []).flatMap(({ startedAtMs }) => startedAtMs ?? []);
+  const outages = [...stopped.outages, ...starts.map((fromMs) => ({ fromMs, toMs: fromMs + catchUpMs }))];
+  return accompaniedShareOf({ ...stopped, outages }, nowMs) >= alwaysOnShare;
 }
 
 /** Beside a stall or an outage of its application, a lag is only their effect. */

@@ -49,6 +49,20 @@ describe("with the engine's earlier logs", () => {
     expectPageForHang(watched);
   });
 
+  test('the lines of a start are not taken for the usual output', async () => {
+    const watched = start();
+    await watched.startAgentAfter(() => {
+      watched.run(60).stack.deploy('worker', 'v2');
+      watched.more.jobLine = () => 'INFO cache warmed';
+      watched.run(20).more.jobLine = (job) => `INFO invoice ${job} rendered`;
+      watched.run(120);
+    });
+    const templates = watched.run(10).shell.agent.monitor.activity.of('worker')?.templates;
+    expect([...(templates?.keys() ?? [])].filter((key) => /warmed|rendered/.test(key))).toEqual([
+      expect.stringContaining('rendered'),
+    ]);
+  });
+
   test('a lull that began before the agent opens nothing', async () => {
     const watched = start();
     await watched.startAgentAfter(() => vary(watched, 1.5, 1.5, 1.5, 0));
@@ -129,6 +143,15 @@ describe('output that falls behind its demand without any error', () => {
     expect(pagesSince(watched)).toEqual([]);
     watched.more.jobLine = rendered;
     expect(watched.run(240).summary().incidents).toEqual(['recovered']);
+  });
+
+  test('blames no change, and brings no offer', () => {
+    const watched = start().run(180);
+    watched.stack.deploy('worker', 'v2');
+    watched.run(60).more.jobLine = (job) => (job % 5 < 2 ? null : rendered(job));
+    expect(stops(watched.run(180))).toMatchObject([{ stop: { leaderId: 'api' } }]);
+    expect(watched.shell.agent.knowledge.contexts.get('INC-0001')?.suspects).toMatchObject([{ isLikely: false }]);
+    expect(watched.records.filter(({ type }) => type === 'plan')).toEqual([]);
   });
 
   test('pages when it stops altogether', () => {
