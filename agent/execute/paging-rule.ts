@@ -28,14 +28,12 @@ import type { Planner } from '../plan/planner-state.ts';
 import type { Policy } from '../policy/policy.ts';
 import { quietPeriodMs } from '../policy/workload-limits.ts';
 import { isOnlyPredicted, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
-import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
+import { isMereWarning, planningMs, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How long an incident that needs a person may go unhandled. With 10 s for delivery, the page arrives within a minute. */
 export const unhandledMsMax = 50 * secondMs;
 /** How long a new leader may take to receive the pages that were sent while the store was away. */
 const handOverMs = 20 * secondMs;
-/** How long the first page of a new incident waits for the rules to plan, so that it can hold their repair. */
-const planningMs = 3 * secondMs;
 /** How long an approved repair may run before its approver is paged again. */
 const approvedRepairMsMax = 5 * minuteMs;
 /** A backlog that needs longer than this to drain is worth a page. */
@@ -95,6 +93,7 @@ export function reasonToPage(
   const decision = lastDecision(scope.knowledge, incident);
   if (awaitsPersonForWritten(scope.knowledge, incident) && !isTrialAwaited())
     return harmSinceMs === null ? 'unhandled' : 'harm';
+  // The first page of a new incident waits for the rules to plan, so that it can hold their repair.
   const isBeingPlanned = !decision?.verdict && Math.abs(nowMs - incident.openedAtMs) < planningMs;
   const isHarmDue = hasHarmLasted || (harmSinceMs !== null && repairsOnProof(scope) && needsApprover(decision));
   if (isHarmDue && !isTrialAwaited() && !isBeingPlanned) return 'harm';

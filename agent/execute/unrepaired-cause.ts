@@ -1,7 +1,7 @@
 import { isSameEntity } from '../../model/entity.ts';
 import { causeTraits, type Incident, isBuiltInCause, pagedCauses, type RankedCause } from '../../model/incident.ts';
 import type { Sli } from '../../model/telemetry/sli.ts';
-import { hourMs, minuteMs } from '../../model/time.ts';
+import { hourMs, minuteMs, secondMs } from '../../model/time.ts';
 import { servicesBehind } from '../analyze/services/service-graph.ts';
 import { isTextSignal } from '../analyze/signals/trust.ts';
 import { slisJudging } from '../analyze/slis/application-state.ts';
@@ -24,6 +24,8 @@ import { isAwaitingPlanEffect } from '../plan/settling.ts';
 const confidenceMin = 0.6;
 /** A cause that comes and goes opens a new incident each time. The pause between their pages doubles. */
 const repeatPauseMs = { first: 15 * minuteMs, most: hourMs };
+/** How long the rules may take to make a plan. */
+export const planningMs = 3 * secondMs;
 
 interface Scope {
   readonly knowledge: Knowledge;
@@ -87,6 +89,8 @@ function hasRepair({ knowledge, planner }: Scope, incident: Incident, nowMs: num
   if (rehearsal !== undefined && !isAbandoned(rehearsal, nowMs)) return true;
   const decision = lastDecision(knowledge, incident);
   if (decision === null) return false;
+  // A prevention that becomes due is dropped, and made again in the next step.
+  if (decision.plan.prevents && decision.actions.size === 0 && Math.abs(nowMs - incident.atMs) < planningMs) return true;
   if (state !== 'planned' && state !== 'waiting-approval') return isAwaitingPlanEffect(decision, nowMs);
   return decision.approval?.state !== 'expired' && !isWorseThanDoingNothing(decision.plan.rehearsal);
 }

@@ -9,9 +9,9 @@ import { examplePolicy } from './growing-cluster.ts';
 
 /* With the twin, the outbox and a cluster that kills what reaches its limit. */
 
-function run(fault: string, duration: string, policy?: Policy) {
+function run(fault: string | string[], duration: string, policy?: Policy) {
   const notes: NotificationMessage[] = [];
-  const { rows, world } = simulateScenario(scenarioOf({ duration, faults: [fault] }), 1, {
+  const { rows, world } = simulateScenario(scenarioOf({ duration, faults: [fault].flat() }), 1, {
     ...loadDemoAgentFiles(),
     ...(policy && { policy }),
     notifiers: [
@@ -43,6 +43,12 @@ test('the only gateway is renewed behind a second one, and no SLO time is lost',
     ],
     lostMs: 0,
   });
+});
+
+test('a second cause does not page in the moment in which the restart becomes due', () => {
+  const leak = 'at: 6m, kind: memory-leak, target: worker-3, rate: 20MiB/min';
+  const { did, notes } = run([leak, 'at: 7m, kind: hostile-text, target: worker-3, lasts: 30m'], '20m');
+  expect([did, notes.filter(({ kind }) => kind === 'page')]).toEqual([['instance.restart worker-3'], []]);
 });
 
 const leakyDeploy = 'at: 2m, kind: bad-deploy, target: worker, version: v2, errorRatio: 0, factor: 1, leak: 15MiB/min';
