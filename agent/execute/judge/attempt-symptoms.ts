@@ -1,3 +1,4 @@
+import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
@@ -53,7 +54,9 @@ function harmToWork({ plan, changedIds, scope, knowledge }: Search): Signal[] {
   // An incident may hold the symptoms of a second fault, and an order may have joined one that it has no bearing on.
   const blamedIds = plan.proposal === undefined ? servicesBehind(topology, plan.cause.entity) : [];
   const reachedIds = [...withAllCallers(topology, [...changedIds, ...blamedIds])];
-  const reached = ofIncident.filter((signal) => isOn(topology, reachedIds, signal));
+  // A repair for a failing route may blame a client of its server, and is still judged by that route.
+  const isForRoute = (signal: Signal) => plan.cause.kind === 'undiagnosed' && !plan.proposal && isRouteSignal(signal);
+  const reached = ofIncident.filter((signal) => isOn(topology, reachedIds, signal) || isForRoute(signal));
   const ofChanged = knowledge.signals
     .values()
     .filter((signal) => isOn(topology, changedIds, signal) && !isBacklogSymptom(signal));

@@ -2,6 +2,7 @@ import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { dataRiskOfUndo, whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
+import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { countsAs, restsOnText } from '../../analyze/signals/trust.ts';
 import type { Offer } from '../candidate.ts';
 import { unboundDraftParts } from '../candidates/unbound-draft.ts';
@@ -31,11 +32,16 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
   if (changes.length === 0 || changes[0] !== blamedChanges[0]) return [];
   const parts = undoPlanParts(changes);
   const [cause] = diagnosis.causes;
+  const unbound = unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs });
+  const isFromText = restsOnText(cause, incident, agent.knowledge.signals.values());
+  // A failing route shows only where requests are refused. Without a diagnosis, the undo blames the workload that was changed.
+  const changedId = isFromText && cause === undefined ? changes[0]?.workloadIds[0] : undefined;
   const draft: PlanDraft = {
     ...parts,
-    ...unboundDraftParts(parts, { knowledge: agent.knowledge, inventory, incident, cause, nowMs }),
+    ...unbound,
+    ...(changedId !== undefined && { cause: { ...unbound.cause, entity: workloadRef(changedId) } }),
     playbook: undoPlaybook,
-    trust: restsOnText(cause, incident, agent.knowledge.signals.values())
+    trust: isFromText
       ? trustWithoutText(changes, situation)
       : (incident.trust ?? 'engine'),
   };
