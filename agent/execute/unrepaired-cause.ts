@@ -90,7 +90,8 @@ function hasRepair({ knowledge, planner }: Scope, incident: Incident, nowMs: num
   const decision = lastDecision(knowledge, incident);
   if (decision === null) return false;
   // A prevention that becomes due is dropped, and made again in the next step.
-  if (decision.plan.prevents && decision.actions.size === 0 && Math.abs(nowMs - incident.atMs) < planningMs) return true;
+  if (decision.plan.prevents && decision.actions.size === 0 && Math.abs(nowMs - incident.atMs) < planningMs)
+    return true;
   if (state !== 'planned' && state !== 'waiting-approval') return isAwaitingPlanEffect(decision, nowMs);
   return decision.approval?.state !== 'expired' && !isWorseThanDoingNothing(decision.plan.rehearsal);
 }

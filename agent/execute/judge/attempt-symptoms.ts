@@ -1,7 +1,7 @@
-import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import { isSameEntity } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import type { Signal } from '../../../model/signal.ts';
+import { isRouteSignal } from '../../../model/telemetry/route.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
 import { isBacklogSymptom } from '../../analyze/health/symptoms.ts';
 import { isService, type ServiceScope } from '../../analyze/services/readings.ts';

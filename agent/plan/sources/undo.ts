@@ -41,9 +41,7 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
     ...unbound,
     ...(changedId !== undefined && { cause: { ...unbound.cause, entity: workloadRef(changedId) } }),
     playbook: undoPlaybook,
-    trust: isFromText
-      ? trustWithoutText(changes, situation)
-      : (incident.trust ?? 'engine'),
+    trust: isFromText ? trustWithoutText(changes, situation) : (incident.trust ?? 'engine'),
   };
   return [{ draft }];
 }
