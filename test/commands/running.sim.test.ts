@@ -150,10 +150,11 @@ describe('a probe', () => {
   });
 
   test.each([
-    ['fails', true, failed, 1],
-    ['fails', false, failed, 0],
-    ['passes', true, passed, 1],
-  ])('that %s beside good counts and a logged fault, with harm by the model: %s', async (_, harmed, result, pages) => {
+    ['fails', true, failed, 2],
+    // A logged fault that has no repair pages as a SEV3 by itself.
+    ['fails', false, failed, 3],
+    ['passes', true, passed, 2],
+  ])('that %s beside good counts and a logged fault, with harm by the model: %s', async (_, harmed, result, worst) => {
     let night!: Commanded;
     startWithModel([{ harmed, choices: [] }], {}, {}, (all) => {
       night = new Commanded(all);
@@ -165,7 +166,8 @@ describe('a probe', () => {
     night.logs.set('api-1', 'OSError: [Errno 24] Too many open files');
     await night.run(300);
     expect(night.incidents.at(-1)).toBe('open');
-    expect([night.watched.actions.length, Math.min(1, night.pages.length)]).toEqual([0, pages]);
+    const severities = night.pages.flatMap((page) => (page.type === 'notification' ? page.note.severity : []));
+    expect([night.watched.actions.length, Math.min(...severities)]).toEqual([0, worst]);
   });
 
   function withModel(harmed: boolean, options = {}) {
@@ -343,7 +345,7 @@ describe('a gauge that moves fast', () => {
     expect(night.pages).toEqual([]);
   });
 
-  test('puts the accepted repairs before the model, and its choice runs alone once work fails', async () => {
+  test('puts the accepted repairs before the model, and its choice runs alone before work fails', async () => {
     let night!: Commanded;
     const repair = 'custom db custom.analyze';
     const { requests } = startWithModel(
@@ -359,9 +361,9 @@ describe('a gauge that moves fast', () => {
     follow(await night.run(600), (seconds) => (actions.length > 0 ? 10 : fullAfter200s(seconds)));
     night.probe = () => (night.slots() < 1_000 ? passed : failed);
     await night.run(190);
-    expect(requests[0]?.user).toMatch(/forecast: .*slots.*custom.analyze on db: asks/s);
-    expect(actions).toEqual([]);
-    const { records } = (await night.run(100)).watched;
+    expect(requests[0]?.user).toMatch(/forecast: .*slots.*custom.analyze on db/s);
+    expect(actions).toEqual(['custom.analyze db']);
+    const { records } = (await night.run(300)).watched;
     expect(actions).toEqual(['custom.analyze db']);
     expect(records.find((record) => record.type === 'outcome')).toMatchObject({ result: 'succeeded' });
   });
