@@ -5,8 +5,10 @@ import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { isReadingPlan } from '../../../model/plans/written-steps.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
+import { harmPagesAfterMs } from '../../analyze/incidents/timing.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
 import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
+import { exhaustionsOfIncident, isUrgentStage } from '../../knowledge/exhaustions.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { adviceDueAtMs } from '../../knowledge/model-advice.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
@@ -30,6 +32,8 @@ import { planTimeoutMsOf } from './options.ts';
 
 /** A fault shows its symptoms one after another, and the first inspections take this long. */
 const settleMs = 20 * secondMs;
+/** Most replies come within this time. */
+const usualReplyMs = 25 * secondMs;
 /** After an attempt, its result is all that the model lacks. */
 const settleAfterResultMs = 2 * secondMs;
 /** New symptoms alone do not repeat a request sooner than this. */
@@ -174,7 +178,9 @@ function advanceTurn(
   const endsAtMs = sendAtMs + planTimeoutMsOf(agent.options.advice);
   const hasFailed = last !== undefined && last.result !== 'used' && last.result !== 'ignored';
   turns.current ??= { sendAtMs, endsAtMs, holdsRules: !hasFailed, isSent: false };
-  if (nowMs < turns.current.sendAtMs || draftInTheWayOf(agent, incident) !== null) return;
+  const isSettling =
+    nowMs < turns.current.sendAtMs && (turns.sentAtMs.length > 0 || !isPageNear(agent, incident, nowMs));
+  if (isSettling || draftInTheWayOf(agent, incident) !== null) return;
   const context = investigationContext(agent, incident.id, nowMs);
   const occasion = isAboutAnomaly(agent, incident) ? 'anomaly' : 'fault';
   const form = isProposalRefusal(context) ? null : briefForm(agent, context, occasion);
@@ -184,6 +190,15 @@ function advanceTurn(
   for (const { key } of facts) turns.briefed.add(key);
   if (form.request.question?.tools) turns.briefed.add(harmWithoutTools.key);
   startDraft(agent, log, { incidentId: incident.id, form, requester: null }, nowMs);
+}
+
+/** A page does not wait for the model, so the first request must go out in time for that page to name the cause. */
+function isPageNear({ analysis, knowledge }: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
+  const harmSinceMs = analysis.incidents.cases.get(incident.id)?.harmSinceMs ?? Infinity;
+  return (
+    nowMs >= harmSinceMs + harmPagesAfterMs - usualReplyMs ||
+    exhaustionsOfIncident(knowledge, incident).some(({ exhaustion }) => isUrgentStage(exhaustion.stage))
+  );
 }
 
 /** Why the model should read a new brief now; null if it should not. `due` means that only time has passed. */
