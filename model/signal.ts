@@ -162,11 +162,16 @@ const table = {
     debounceMs: [0, 5_000],
     means: 'the steady output of a workload whose work is not counted has stopped',
   },
-  // The three doubts are raised only for a language model to judge, and trigger no action.
+  // The four doubts are raised only for a language model to judge, and trigger no action.
   'suspect-probe': {
     from: 'text',
     debounceMs: [0, 0],
     means: 'an accepted probe fails while counted work is good; raised only with `llm.plans`',
+  },
+  'work-pauses': {
+    from: 'text',
+    debounceMs: [0, 5_000],
+    means: 'counted work that is due has stopped, for less long than the rules wait; raised only with `llm.plans`',
   },
   'new-errors': {
     from: 'text',
@@ -190,7 +195,12 @@ export type SignalKind = keyof typeof table;
 export const signalTraits: Readonly<Record<SignalKind, SignalTraits>> = table;
 export const signalKinds = Object.keys(table) as readonly SignalKind[];
 
-const doubtKinds = ['suspect-probe', 'new-errors', 'differs-after-change'] as const satisfies readonly SignalKind[];
+const doubtKinds = [
+  'suspect-probe',
+  'work-pauses',
+  'new-errors',
+  'differs-after-change',
+] as const satisfies readonly SignalKind[];
 export type DoubtKind = (typeof doubtKinds)[number];
 
 /** Whether a signal says only that output has fallen behind a line that it used to follow. */

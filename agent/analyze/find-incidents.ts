@@ -111,10 +111,12 @@ export function findIncidents(
 
 /** Only a model can judge a doubt, so without one none is raised. */
 function raiseDoubts({ analysis, knowledge, options: { advice } }: AnalysisScope, log: StepLog): void {
-  const { context, doubts, incidents: registry } = analysis;
+  const { context, doubts, badWork, incidents: registry } = analysis;
   if (!advice?.plans || context === null) return;
   const readsInspections = advice.writesRepairs === true;
-  log.note(...followDoubts(doubts, { ...context, knowledge, registry, readsInspections }));
+  log.note(
+    ...followDoubts(doubts, { ...context, knowledge, registry, readsInspections, stalledAtMs: badWork.stalledAtMs }),
+  );
 }
 
 /**

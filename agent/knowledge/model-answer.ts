@@ -24,10 +24,13 @@ export type ModelWordsLookup = (id: IncidentId) => ModelWords | null;
 
 type Replies = Partial<Pick<Knowledge, 'drafts' | 'incidents' | 'histories'>>;
 
-/** The incident whose investigation explains this one. */
+/** The incident whose investigation explains this one. Until it has its own, that of an incident that was merged into it does. */
 export function investigatedIncidentOf({ drafts, incidents }: Replies, id: IncidentId): IncidentId {
   const last = drafts?.get(id)?.at(-1);
-  return (last === undefined ? incidents?.get(id)?.waitsFor : last.draft?.sharedWith) ?? id;
+  if (last !== undefined) return last.draft?.sharedWith ?? id;
+  const { waitsFor, mergedIds = [] } = incidents?.get(id) ?? {};
+  const isExplained = (other: IncidentId) => drafts?.get(other)?.some((reply) => findingOf(reply) === 'fault');
+  return waitsFor ?? mergedIds.findLast(isExplained) ?? id;
 }
 
 /** Undefined unless the reply was valid. Records up to release 0.7 do not say so themselves. */

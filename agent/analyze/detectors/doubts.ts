@@ -15,6 +15,8 @@ import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { settledAtMs } from '../programs/sightings.ts';
 import { recentMs, type ServiceScope } from '../services/readings.ts';
 import { calleesOf, workloadRef } from '../services/service-graph.ts';
+import { hasLossLasted } from '../slis/bad-work.ts';
+import { readSli } from '../slis/read-sli.ts';
 
 /** Something unusual that the rules cannot call a fault. Only a language model can tell whether it is harm. */
 export interface Doubt {
@@ -41,22 +43,33 @@ export interface DoubtMemory {
 
 const texts = {
   probe: phrase('the probe {0} fails, although the work that is counted is good'),
+  pause: phrase('hardly any of the work that is due has ended'),
   errors: phrase('it has begun to log errors that it did not log before'),
   lines: phrase('since the change {0}, it keeps logging lines that it did not log before'),
   inspection: phrase('since the change {0}, the inspection {1} prints something else'),
 };
 
+/** A restart or a deploy stops work for less time than this. */
+const pauseLastsMs = 40 * secondMs;
 /** What a program logs as it starts has ended by then. */
 const changeSettlesMs = 45 * secondMs;
 /** A line that has not come for this long, and for three of its usual gaps, has ended. */
 const lineEndsMs = 30 * secondMs;
 const templateCharsMax = 200;
 
-/** @param readsInspections whether the model may be sent what inspections print */
-export function findDoubts(scope: ServiceScope, memory: DoubtMemory, readsInspections: boolean): Doubt[] {
+export interface DoubtSources extends ServiceScope {
+  /** Whether the model may be sent what inspections print. */
+  readonly readsInspections: boolean;
+  /** When each SLI last read as stalled. */
+  readonly stalledAtMs: ReadonlyMap<string, number>;
+}
+
+export function findDoubts(scope: DoubtSources, memory: DoubtMemory): Doubt[] {
+  const { readsInspections, stalledAtMs } = scope;
   const changes = watchedChanges(scope, memory);
   return [
     ...suspectProbes(scope),
+    ...pausedWork(scope, stalledAtMs),
     ...newErrors(scope, memory),
     ...changes.flatMap((change) => newLinesAfter(scope, change)),
     ...(readsInspections ? changes.flatMap((change) => otherInspectionsAfter(scope, change)) : []),
@@ -75,6 +88,27 @@ function suspectProbes({ monitor }: ServiceScope): Doubt[] {
       sinceMs: failingSinceMs,
       lastAtMs: last.observedAtMs,
       explanation: templated(texts.probe, last.name),
+    };
+  });
+}
+
+/** The rules report a stall only when it pages, which would leave the model no time to name its cause. */
+function pausedWork(scope: ServiceScope, stalledAtMs: ReadonlyMap<string, number>): Doubt[] {
+  const { monitor, nowMs } = scope;
+  return monitor.work.list().flatMap((sli): Doubt | [] => {
+    if (!(nowMs - (stalledAtMs.get(sli.id) ?? 0) < pauseLastsMs)) return [];
+    const reading = readSli(scope, sli);
+    if (reading.reason !== 'stalled' || !hasLossLasted(scope, reading, pauseLastsMs)) return [];
+    const { workloadId, name: metric, id } = sli;
+    const [{ sinceMs }, explanation] = [reading, templated(texts.pause)];
+    return {
+      kind: 'work-pauses',
+      workloadId,
+      metric,
+      key: `pause ${id} ${sinceMs}`,
+      sinceMs,
+      lastAtMs: nowMs,
+      explanation,
     };
   });
 }

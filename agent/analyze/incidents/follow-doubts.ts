@@ -3,9 +3,8 @@ import { dayMs, hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import type { Knowledge } from '../../knowledge/knowledge.ts';
 import { isHarmByModel, repliesOf } from '../../knowledge/model-advice.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { type Doubt, type DoubtMemory, findDoubts } from '../detectors/doubts.ts';
+import { type Doubt, type DoubtMemory, type DoubtSources, findDoubts } from '../detectors/doubts.ts';
 import { applicationOfIncident } from '../services/incident-application.ts';
-import type { ServiceScope } from '../services/readings.ts';
 import { workloadRef } from '../services/service-graph.ts';
 import { type Finding, signalIdOf } from '../signals/finding.ts';
 import { type SignalTracks, updateSignalsFromFindings } from '../signals/lifecycle.ts';
@@ -39,10 +38,9 @@ export const createDoubtState = (): DoubtState => ({
   checkedAtMs: 0,
 });
 
-interface DoubtScope extends ServiceScope {
+interface DoubtScope extends DoubtSources {
   readonly knowledge: Knowledge;
   readonly registry: IncidentRegistry;
-  readonly readsInspections: boolean;
 }
 
 const checkEveryMs = 5 * secondMs;
@@ -51,6 +49,7 @@ const lastsMs = 10 * secondMs;
 /** How many replies in a row must find no harm. The first may have come too early to tell, but a change is asked about once. */
 const repliesNeeded: Readonly<Record<DoubtKind, number>> = {
   'suspect-probe': 2,
+  'work-pauses': 2,
   'new-errors': 2,
   'differs-after-change': 1,
 };
@@ -67,7 +66,7 @@ export function followDoubts(state: DoubtState, scope: DoubtScope): Signal[] {
   for (const [key, untilMs] of state.settled)
     if (untilMs <= nowMs || state.settled.size > settledMax) state.settled.delete(key);
   const followed = new Map<string, FollowedDoubt>();
-  const findings = findDoubts(scope, memoryOf(state, scope), scope.readsInspections).flatMap((doubt) => {
+  const findings = findDoubts(scope, memoryOf(state, scope)).flatMap((doubt) => {
     const id = signalIdOf(findingOf(doubt));
     const incidents = incidentsBeside(scope, doubt);
     if (followed.has(id) || isLeftToRules(scope, doubt, incidents)) return [];

@@ -29,6 +29,7 @@ const historyBasedKinds: ReadonlySet<Signal['kind']> = new Set([
   'log-new',
   'activity-stopped',
   'suspect-probe',
+  'work-pauses',
   'new-errors',
   'alert',
   'condition',

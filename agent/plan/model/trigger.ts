@@ -3,6 +3,7 @@ import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
 import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { isReadingPlan } from '../../../model/plans/written-steps.ts';
+import { isDoubt } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { harmPagesAfterMs } from '../../analyze/incidents/timing.ts';
@@ -115,7 +116,9 @@ function groupOf(agent: AgentStateForPlanner, incident: Incident, nowMs: number)
     .some(({ plan, outcome }) => outcome?.result === 'succeeded' && !isPageOnlyPlan(plan) && !isReadingPlan(plan));
   if (wasRepaired) return null;
   if (scope === null) return isUnexplainedAlert(agent, incident, nowMs) ? incident.id : null;
-  if (incident.severity === 4 && isAboutAnomaly(agent, incident))
+  // A doubt beside counted harm is no anomaly, and needs the model all the more.
+  const hasDoubt = raisedSignalsOf(agent.knowledge, incident).some(isDoubt);
+  if (incident.severity === 4 && (hasDoubt || isAboutAnomaly(agent, incident)))
     return `anomaly ${applicationOfIncident(agent.monitor, incident)}`;
   // Any other SEV4 needs the model only if the rules would offer an undo.
   const isBlamed = likelyChangesOf(agent.knowledge, incident.id).length > 0;

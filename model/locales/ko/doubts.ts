@@ -1,6 +1,8 @@
 export const doubtTexts: Readonly<Record<string, string>> = {
   'the probe {0} fails, although the work that is counted is good':
     '집계되는 작업은 정상이지만 프로브 {0} 실행이 실패합니다',
+  'its work has paused': '작업이 잠시 멈췄습니다',
+  'hardly any of the work that is due has ended': '끝나야 할 작업이 거의 끝나지 않았습니다',
   'it has begun to log errors that it did not log before': '이전에 없던 오류를 로그에 남기기 시작했습니다',
   'since the change {0}, it keeps logging lines that it did not log before':
     '변경 {0} 이후 이전에 없던 로그를 계속 남깁니다',

@@ -105,6 +105,7 @@ const signals: Readonly<Record<string, string>> = {
   'log-burst': '로그 급증',
   'activity-stopped': '활동 멈춤',
   'suspect-probe': '의심스러운 프로브',
+  'work-pauses': '작업 일시 중단',
   'new-errors': '새로운 오류',
   'differs-after-change': '변경 후 동작 차이',
   'log-vanished': '로그 끊김',

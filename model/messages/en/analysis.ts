@@ -235,6 +235,7 @@ const symptomTexts: Readonly<Record<string, (metric: string) => string>> = {
   multivariate: () => t`several metrics are abnormal`,
   'activity-stopped': () => t`its output has stopped or dropped`,
   'suspect-probe': () => t`a probe fails`,
+  'work-pauses': () => t`its work has paused`,
   'new-errors': () => t`new errors in its log`,
   'differs-after-change': () => t`it behaves differently since a change`,
   'log-new': () => t`new lines in its log`,

@@ -233,3 +233,23 @@ describe('the model’s finding of no harm', () => {
     expect(firstPageS(noHarm, counted)).toBeLessThanOrEqual(firstPageS(null, counted, { plans: undefined }) + 3);
   });
 });
+
+describe('counted work that stops', () => {
+  const counted = { counted: ['api', 'worker'], countsWork: true, silent: ['api', 'worker'] };
+
+  test('is asked about before the rules report it, and its one page names the culprit', () => {
+    const stack = start([{ ...harm, culprit: 'worker' }], counted);
+    hangWorkers(stack.watched);
+    const { records, pages } = stack.watched.run(150);
+    expect(records.some((record) => record.type === 'signal' && record.kind === 'work-pauses')).toBe(true);
+    expect(stack.pagedAtS()).toHaveLength(1);
+    expect(JSON.stringify(pages[0])).toContain('the model blames');
+  });
+
+  test('is not asked about in a lull', () => {
+    const stack = start([harm], counted);
+    stack.watched.stack.jobsPerS = 0;
+    stack.watched.run(200);
+    expect([stack.requests.length, stack.incidents()]).toEqual([0, []]);
+  });
+});
