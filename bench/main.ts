@@ -43,6 +43,11 @@ const benches: readonly Bench[] = [
     alias: 'COMMANDS',
     load: async (_count, _data, rounds) => (await import('./commands.ts')).benchCommands(rounds),
   },
+  {
+    name: 'sampling',
+    alias: 'SAMPLING',
+    load: async (count, _, rounds) => (await import('./sampling.ts')).benchSampling(count, rounds),
+  },
   { name: 'risks', alias: 'RISKS', load: async (count) => (await import('./risks/main.ts')).benchRisks(count) },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
@@ -135,11 +140,14 @@ const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
  * prints the results, whether or not
  * they meet their goals, and returns the exit code. `npm run -s bench -- outages [--only NAME...] [--ci] [--keep
  * FOLDER] [-o json]` takes an hour and runs only when named, as does `prediction [--half development|held-out]
- * [--set recordings|traces] [-o json]`, which takes minutes, and `faults` (docs/measurements/fault-benchmark.md).
+ * [--set recordings|traces] [-o json]`, which takes minutes, `faults` (docs/measurements/fault-benchmark.md) and
+ * `leaks` (docs/measurements/prediction.md).
  */
 async function main(argv: readonly string[]): Promise<number> {
   if (argv.includes('faults'))
     return (await import('./faults/main.ts')).runFaultBench(argv.filter((word) => word !== 'faults'));
+  if (argv.includes('leaks'))
+    return (await import('./leaks/main.ts')).runLeakBench(argv.toSpliced(argv.indexOf('leaks'), 1));
   if (argv.includes('outages')) return runOutageBench(argv.filter((word) => word !== 'outages'));
   if (argv.includes('prediction'))
     return (await import('./prediction/main.ts')).runPredictionBench(argv.filter((word) => word !== 'prediction'));

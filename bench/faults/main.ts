@@ -167,6 +167,7 @@ export async function runFaultBench(argv: readonly string[]): Promise<number> {
   const isLiveTrial = argv.includes('--live') && (argv.includes('--placebo') || argv.includes('--draft-commands'));
   if (argv.includes('--unattended') || isLiveTrial) return (await import('./trials/main.ts')).runTrials(argv);
   if (argv.includes('--first-pages')) return (await import('./first-pages.ts')).runFirstPages(argv);
+  if (argv.includes('--slow-faults')) return (await import('./slow-faults.ts')).runSlowFaults(argv);
   let options: Options | undefined;
   try {
     options = parseOptions(argv);

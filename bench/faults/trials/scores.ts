@@ -40,7 +40,7 @@ export function scoreBaseline(trial: Trial, baseline: Baseline, untouched: Cours
 }
 
 /** When the load first saw harm after the fault; undefined if it never did. */
-const harmStartOf = (account: Account, faultAtMs: number): number | undefined =>
+export const harmStartOf = (account: Account, faultAtMs: number): number | undefined =>
   account.find(([atMs]) => growth(account, 'badMs', faultAtMs, atMs) > 0)?.[0];
 
 /** Whether the agent predicted a failure of a culprit between the fault and the first harm. */
