@@ -68,7 +68,10 @@ async function playGroups({ home, groups, watcher, leadInMs, keptFolderOf }: Opt
   const waiting = groups.filter((group) => !runs.has(group));
   if (waiting.length > 0) execFileSync(join(home, 'app/build'), { stdio: ['ignore', 2, 2] });
   const play = async (group: Group, signal: AbortSignal) => {
-    const evidence = await playGroup(group, { watcher, leadInMs, keptIn: keptFolderOf(group), signal });
+    const keptIn = keptFolderOf(group);
+    // A run that failed only while it was taken down must not be replaced by a second one.
+    const evidence =
+      keptIn && isKept(keptIn) ? readEvidence(keptIn) : await playGroup(group, { watcher, leadInMs, keptIn, signal });
     runs.set(group, evidence);
     return costsOf([evidence]);
   };

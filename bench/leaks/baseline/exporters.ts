@@ -40,9 +40,11 @@ function programExportersOf({ programs, address, variables: given, service }: Co
   return found.flatMap((exporter) => (exporter ? { ...exporter, service } : []));
 }
 
-function hostExporters(folder: string): Exporter[] {
+function hostExporters(folder: string, containers: readonly Container[]): Exporter[] {
+  // To read every process of the machine would cost several times as much.
+  const comm = [...new Set(containers.flatMap(({ programs }) => programs))];
   const file = join(folder, 'process-exporter.yaml');
-  writeFileSync(file, JSON.stringify({ process_names: [{ name: '{{.Comm}} {{.Cgroups}}', cmdline: ['.+'] }] }));
+  writeFileSync(file, JSON.stringify({ process_names: [{ name: '{{.Comm}} {{.Cgroups}}', comm }] }));
   // By default, the node exporter leaves out Docker's volumes.
   const fileSystems = [
     '--collector.filesystem',
@@ -75,7 +77,7 @@ export async function startExporters(running: RunningGroup, containers: readonly
     response.setHeader('content-type', 'text/plain; version=0.0.4').end(parts.join(''));
   });
   const targets: ScrapeTarget[] = [{ targets: [address], labels: {} }];
-  for (const exporter of [...hostExporters(running.folder), ...containers.flatMap(programExportersOf)])
+  for (const exporter of [...hostExporters(running.folder, containers), ...containers.flatMap(programExportersOf)])
     targets.push(await start(running, exporter));
   return targets;
 }
