@@ -49,6 +49,8 @@ export async function benchSampling(containers = 10, rounds = 3): Promise<BenchR
     if (isOn) samples += commands() - before;
     else if (commands() > before) throw new Error('commands have run under the emergency stop');
   };
+  // The first minute also compiles the agent's code, and reads every container's settings.
+  await sleep(minuteMs);
   const cost = await measureCommandCost({ agentPid: agent.pid, enginePids, setCommands, wait }, rounds);
   if (samples === 0) throw new Error('no container was sampled');
   const goal = coresPerContainer * Math.max(10, containers);

@@ -10,7 +10,7 @@ import type { SlowFaultScore } from './replay/slow-fault.ts';
 import { requireKnown } from './require-known.ts';
 import { loadStack, stackNames, stacksFolderOf } from './stack.ts';
 
-const usage = 'usage: npm run bench -- faults --slow-faults [--sealed] [STACK...] [--jobs N]';
+const usage = 'usage: npm run bench -- faults --slow-faults [--sealed] [STACK...] [--only CASE]... [--jobs N]';
 
 /** The recordings of a single fault that builds up. */
 const slowFaultsIn = (folder: string): ReplayJob[] =>
@@ -28,6 +28,7 @@ function parseOptions(argv: readonly string[]) {
     options: {
       'slow-faults': { type: 'boolean' },
       sealed: { type: 'boolean' },
+      only: { type: 'string', multiple: true },
       jobs: { type: 'string', default: '2' },
     },
     allowPositionals: true,
@@ -36,7 +37,13 @@ function parseOptions(argv: readonly string[]) {
   const open = [stacksFolderOf(), join(import.meta.dirname, 'extra'), import.meta.dirname];
   const all = (values.sealed ? [stacksFolderOf(true)] : open).flatMap(slowFaultsIn);
   requireKnown('stack', positionals, [...new Set(all.map(({ stack }) => stack.name))]);
-  const jobs = all.filter(({ stack }) => positionals.length === 0 || positionals.includes(stack.name));
+  const ofStacks = all.filter(({ stack }) => positionals.length === 0 || positionals.includes(stack.name));
+  requireKnown(
+    'case',
+    values.only ?? [],
+    ofStacks.map(({ truth }) => truth.id),
+  );
+  const jobs = ofStacks.filter(({ truth }) => values.only?.includes(truth.id) ?? true);
   return { jobs, processes: Number(values.jobs), isSealed: values.sealed === true };
 }
 

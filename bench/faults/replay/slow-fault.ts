@@ -8,7 +8,7 @@ import type { ReplayJob } from './replay-process.ts';
 
 /** The times are before the load's first bad second, and negative after it. */
 export interface SlowFaultScore {
-  /** When an incident first said that a resource of the culprit runs out. */
+  /** When an incident first said that a resource runs out in the culprit, or in a service that it calls. */
   readonly predictedAheadMs: number | null;
   /** When a notice or a page first said so. */
   readonly toldAheadMs: number | null;
@@ -22,15 +22,14 @@ export function scoreSlowFault(
 ): SlowFaultScore {
   const faultAtMs = Math.min(...faultsAtMs);
   const harmAtMs = harmStartOf(account, faultAtMs) ?? endsAtMs;
-  const isCulprit = (id: string) =>
-    truth.culprits.includes(stack.queues[id] ?? engines[stack.engine].serviceOf(cluster, id));
+  // A client's leak of connections runs out in its server.
+  const services = truth.culprits.flatMap((culprit) => [culprit, ...(stack.services[culprit]?.calls ?? [])]);
+  const isConcerned = (id: string) =>
+    services.includes(stack.queues[id] ?? engines[stack.engine].serviceOf(cluster, id));
   const since = journal.filter(({ atMs }) => atMs >= faultAtMs);
   const predictions = since
     .filter((record) => record.type === 'signal')
-    .filter((signal) => {
-      const facts = exhaustionOfSignal(signal);
-      return facts && [signal.entity.id, ...(facts.clientIds ?? [])].some(isCulprit);
-    });
+    .filter((signal) => exhaustionOfSignal(signal) !== undefined && isConcerned(signal.entity.id));
   const incident = since.find(
     (record) => record.type === 'incident' && predictions.some(({ id }) => record.signalIds.includes(id)),
   );
