@@ -1,6 +1,7 @@
 import { phrase } from '../../../model/messages/language.ts';
 import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import type { Sli } from '../../../model/telemetry/sli.ts';
 import { hourMs, minuteMs } from '../../../model/time.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { readReplicas } from '../../analyze/health/replicas.ts';
@@ -36,6 +37,10 @@ export const isHarmMeasured: ConditionTest = (given) => {
     .map((sli) => readSli(given, sli, { onsetMs: facts.causeSinceMs }));
   const harmed = readings.find((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));
   if (harmed && applications.size === 1) return met(phrase('work is harmed now; {0}'), describeSliReading(harmed));
+  const isFailingRoute = (sli: Sli) =>
+    sli.route && applications.has(sli.application) && readSli(given, sli).state === 'bad';
+  if (monitor.work.list().some(isFailingRoute))
+    return unmet(phrase('only single routes fail, and their clients could fake that'));
   const answer = readings.every(({ state }) => state === 'unknown') ? unobserved : unmet;
   return answer(phrase('no trusted SLI of {0} shows harm now'), [...applications].join(', '));
 };

@@ -156,6 +156,8 @@ export const autonomyTexts = {
     '{0}의 로그에 실패한 호출이 있으며, 설정에 적힌 외부 서비스로 보낸 호출일 수 있습니다',
   'no failure of an outside service is logged': '외부 서비스의 실패는 로그에 없습니다',
   'work is harmed now; {0}': '지금 작업에 피해가 있습니다; {0}',
+  'only single routes fail, and their clients could fake that':
+    '일부 경로만 실패하며, 이는 클라이언트가 꾸며낼 수 있습니다',
   'no trusted SLI of {0} shows harm now': '{0}의 신뢰할 수 있는 SLI 중 지금 피해를 보이는 것이 없습니다',
   'it is the first choice of the language model': '언어 모델의 첫 번째 선택입니다',
   'it is not the first choice of the language model': '언어 모델의 첫 번째 선택이 아닙니다',
