@@ -5,6 +5,7 @@ import { type Attempt, attemptsFor } from '../agent/knowledge/incident-attempts.
 import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
+import { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 import { recall } from '../agent/knowledge/recall.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
@@ -48,6 +49,8 @@ export interface IncidentSummary {
   readonly title: string;
   /** The title that front ends show: the impact and the cause. */
   readonly headline: string;
+  /** What the language model blames, if it has answered. `causes` are those of the rules. */
+  readonly culprit?: string;
   readonly entity: string;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -149,6 +152,7 @@ function bySeverity(a: Incident, b: Incident): number {
 
 function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number): IncidentSummary {
   const diagnosis = recordedDiagnosisOf(knowledge, incident.id);
+  const culprit = modelAnswerOf(knowledge, incident.id)?.culprit;
   const brief = ({ kind, entity, confidence, condition, suspected }: RankedCause) => ({
     kind,
     entity: entityDisplayName(entity),
@@ -162,6 +166,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     state: incident.state,
     title: incident.title,
     headline: incidentTitle(knowledge, incident),
+    ...(culprit && { culprit: entityDisplayName(culprit) }),
     entity: entityDisplayName(incident.entity),
     openedAtMs: incident.openedAtMs,
     resolvedAtMs: incident.resolvedAtMs,

@@ -1,8 +1,10 @@
 import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
+import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import type { Job } from '../../model/cluster/job.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
-import type { ClusterNode, Instance, ReplicaGroup } from '../../model/inventory.ts';
+import type { ClusterNode, Instance, Inventory, ReplicaGroup } from '../../model/inventory.ts';
 import { phrase, term, translated } from '../../model/messages/language.ts';
 import type { EntitySources } from './sources.ts';
 import { type EntityHealth, healthLevels } from './types.ts';
@@ -45,6 +47,11 @@ export function withFinding(own: Standing, found: Standing | undefined): Standin
   return own[1] === 'degraded' ? worstOf(found, own) : worstOf(own, found);
 }
 
+function isSameService(inventory: Inventory, a: EntityRef, b: EntityRef): boolean {
+  const serviceOf = ({ id }: EntityRef) => indexInventory(inventory).instances.get(id)?.workloadId ?? id;
+  return serviceOf(a) === serviceOf(b);
+}
+
 /** What replica groups, diagnoses and signals say about entities, beyond their own state. */
 export const findingsOf = memoizeWeak(({ knowledge, inventory }: EntitySources): ReadonlyMap<string, Standing> => {
   const found = new Map<string, Standing>();
@@ -59,6 +66,9 @@ export const findingsOf = memoizeWeak(({ knowledge, inventory }: EntitySources):
   const signals = [...knowledge.signals.values()].filter(({ severity }) => severity !== 'info');
   for (const { id, severity, signalIds } of openIncidents(knowledge)) {
     const cause = knowledge.diagnoses.get(id)?.causes[0];
+    const culprit = modelAnswerOf(knowledge, id)?.culprit;
+    // Once the model has blamed another workload, the guess of the rules marks nothing.
+    if (cause && culprit && !isSameService(inventory, cause.entity, culprit)) continue;
     if (cause && signalIds.some((one) => knowledge.signals.has(one)))
       add(cause.entity, [severity <= 2 ? 'critical' : 'warning', cause.kind]);
   }

@@ -1,6 +1,7 @@
 import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
 import { phrase, t } from '../../model/messages/language.ts';
 import { renderStatement } from '../../model/messages/render-statement.ts';
 import { isGenericMitigation, type Plan } from '../../model/plan.ts';
@@ -86,5 +87,7 @@ export function helpsText(sources: SituationSources, plan: Plan): string {
   if (isGenericMitigation(plan)) return t`an attempt without a diagnosis`;
   // Nothing shows that a proposal has to do with the cause.
   if (plan.proposal || !hasFault(plan)) return '';
+  // The model's cause is shown already, and that of the rules would be a second one.
+  if (modelAnswerOf(sources.knowledge, plan.incidentId)?.culprit) return '';
   return t`for: ${causeText(diagnosedCauseOf(sources, plan) ?? plan.cause)}`;
 }

@@ -91,7 +91,8 @@ export function incidentTable(io: CliIo, incidents: readonly IncidentSummary[]):
 /** A narrower terminal has no room for the cause, which the title names too. */
 const wideCells = 120;
 
-function causeText({ causes: [cause] }: IncidentSummary): string {
+function causeText({ causes: [cause], culprit }: IncidentSummary): string {
+  if (culprit !== undefined) return t`the model blames ${culprit}`;
   return cause === undefined ? '-' : `${term(cause.kind)} ${cause.entity}`;
 }
 
@@ -148,7 +149,7 @@ function summaryLines({ briefing, faultSummary, decisions }: IncidentView, width
   return [...explained, ...briefingLines({ ...briefing, rows, chart: null }, layout)];
 }
 
-/** While a repair waits for approval, or the model has explained an open incident, the summary is all that the reader needs, and the rest takes `showsAll`. */
+/** While a repair waits for approval, or the model has explained the incident, the summary is all that the reader needs, and the rest takes `showsAll`. */
 export function incidentText(
   view: IncidentView,
   width = Number.POSITIVE_INFINITY,
@@ -172,8 +173,13 @@ export function incidentText(
   const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];
   const isWaiting = briefing?.steps.some(({ id, state }) => state === 'approval' && id === faultSummary?.decisionId);
   const isExplained = briefing !== undefined && Boolean(view.investigation?.cause);
+  const more = t`The diagnosis and the timeline: ${`homeostat incident show ${incident.id} --all`}`;
+  const written = view.written
+    ? ['', ...writtenTerminalLines(view.written, '', width), ...wrap(view.afterRepair ?? [])]
+    : [];
+  if (!showsAll && briefing === undefined && view.investigation?.cause)
+    return [...head, ...investigation.slice(1), ...wrap(attemptLines(view)), ...written, '', more].join('\n');
   if (!showsAll && (isWaiting || isExplained)) {
-    const more = t`The diagnosis and the timeline: ${`homeostat incident show ${incident.id} --all`}`;
     const unfinished = isExplained && view.investigation?.refused === null ? [] : investigation;
     return [...head, ...wrap(pagingWarnings(view)), ...unfinished, ...wrap(attemptLines(view)), '', more].join('\n');
   }
@@ -193,7 +199,7 @@ export function incidentText(
     ...wrap(optionLines(view)),
     ...wrap(backgroundLines(view)),
     ...wrap(attemptLines(view)),
-    ...(view.written ? ['', ...writtenTerminalLines(view.written, '', width), ...wrap(view.afterRepair ?? [])] : []),
+    ...written,
     ...evidenceLines(view),
     '',
     t`TIMELINE (UTC)`,
