@@ -10,7 +10,7 @@ import { applicationOfIncident } from '../analyze/services/incident-application.
 import { workloadRef } from '../analyze/services/service-graph.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge-types.ts';
-import { repliesOf, riskNotes, standingAdviceOf } from '../knowledge/model-advice.ts';
+import { mergedRepliesOf, riskNotes, standingAdviceOf } from '../knowledge/model-advice.ts';
 import { knowledgeRetentionMs } from '../knowledge/summaries.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
@@ -57,8 +57,9 @@ export function isDraftedFromFacts(plan: Plan): ConditionResult {
 
 /**
  * Why the model wants a person to decide on a plan; undefined if it does not. An objection does not expire with the advice,
- * and holds for every open incident of the application, because the model is asked about only one of them. It cannot stop a
- * plan that has begun. The model's own words are not in the journal, because they may quote logs.
+ * and holds for every open incident of the application, because the model is asked about only one of them. It also holds for
+ * a node's incident that affects the same workload. It cannot stop a plan that has begun. The model's own words are not in
+ * the journal, because they may quote logs.
  */
 export function riskNamedByModel(
   { knowledge, monitor }: { readonly knowledge: Knowledge; readonly monitor: Monitor },
@@ -70,9 +71,13 @@ export function riskNamedByModel(
     return undefined;
   const topology = topologyOf(inventory);
   const others = openIncidents(knowledge)
-    .filter(({ id }) => id !== own.id && knowledge.drafts.has(id))
-    .filter((other) => applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own));
-  const risks = [own, ...others].map(({ id }) => riskIn(repliesOf(knowledge, id), plan, topology));
+    .filter(({ id }) => id !== own.id && mergedRepliesOf(knowledge, id).length > 0)
+    .filter(
+      (other) =>
+        applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own) ||
+        other.workloadIds?.some((id) => own.workloadIds?.includes(id)),
+    );
+  const risks = [own, ...others].map(({ id }) => riskIn(mergedRepliesOf(knowledge, id), plan, topology));
   return risks.find(Boolean) ?? rememberedRiskOf(knowledge, plan, topology);
 }
 

@@ -4,6 +4,7 @@ import type { ModelAdvice } from '../../model/plans/brief.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
 import type { ManualRepair } from '../../model/plans/moves.ts';
 import { hourMs, minuteMs } from '../../model/time.ts';
+import { withMergedIds } from './incident-queries.ts';
 import type { Knowledge } from './knowledge-types.ts';
 
 export interface DatedAdvice extends ModelAdvice {
@@ -24,6 +25,12 @@ export function repliesOf({ drafts }: Knowledge, id: IncidentId): DatedAdvice[] 
     draft?.advice ? { ...draft.advice, atMs, culprit: draft.culprit } : [],
   );
 }
+
+/** The same with the replies about the incidents that were merged into it, so that a merge loses no warning. */
+export const mergedRepliesOf = (knowledge: Knowledge, id: IncidentId): DatedAdvice[] =>
+  withMergedIds(knowledge, id)
+    .flatMap((one) => repliesOf(knowledge, one))
+    .toSorted((a, b) => a.atMs - b.atMs);
 
 /** The model's last valid reply, however old. To decide what is done, use `standingAdviceOf`. */
 export const adviceOf = (knowledge: Knowledge, id: IncidentId): DatedAdvice | null =>
@@ -80,7 +87,7 @@ export const riskNotes = {
 
 /** A repair keeps the risk that the model named for it, or for the whole incident, because its replies are not kept as long. */
 export function withNamedRisk(knowledge: Knowledge, repair: ManualRepair): ManualRepair {
-  const isRisky = repliesOf(knowledge, repair.incidentId).some(
+  const isRisky = mergedRepliesOf(knowledge, repair.incidentId).some(
     ({ namesRisk, choices }) =>
       namesRisk && (choices[0]?.target === null || choices.some(({ action }) => action === repair.move.kind)),
   );
