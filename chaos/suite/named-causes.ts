@@ -25,7 +25,13 @@ export function concludedCausesOfRun(rows: readonly JournalRow[]): readonly Conc
     ({ incidentId }) => incidentId,
   );
   const acted = actedOn(rows);
-  const all = [...diagnoses].flatMap(([id, history]) => concluded(history, plans.get(id) ?? [], acted));
+  const pages = rows.flatMap(({ record }) => (record.type === 'call' ? [record] : []));
+  const all = [...diagnoses].flatMap(([id, history]) => {
+    const paged = pages
+      .filter(({ incidentId }) => incidentId === id)
+      .flatMap(({ atMs }) => history.findLast((diagnosis) => diagnosis.atMs <= atMs)?.causes[0] ?? []);
+    return concluded(history, plans.get(id) ?? [], acted, paged);
+  });
   return [...new Map(all.map((cause) => [causeKey(cause), cause])).values()];
 }
 
@@ -46,6 +52,7 @@ function concluded(
   diagnoses: readonly Diagnosis[],
   plans: readonly Plan[],
   acted: ReadonlySet<string>,
+  paged: readonly ConcludedCause[],
 ): readonly ConcludedCause[] {
   const last = leadersOf(diagnoses.at(-1)!.causes);
   const first = plans.findIndex(({ decisionId }) => acted.has(decisionId));
@@ -63,7 +70,8 @@ function concluded(
   const corrected = named.map(
     (cause) => last.find((later) => isCorrectedBy(cause, later, diagnoses) && areCompeting(cause, later)) ?? cause,
   );
-  const reported = last.filter((later) => plans.some(({ cause }) => causeKey(cause) === causeKey(later)));
+  const told = [...plans.map(({ cause }) => cause), ...paged].map(causeKey);
+  const reported = last.filter((later) => told.includes(causeKey(later)));
   return [...corrected, ...reported];
 }
 
