@@ -1,9 +1,9 @@
-import { serve } from "./web.js";
+import { serve } from './web.js';
 
 serve({
-  "GET /tile"(request, response, query) {
-    const tile = Buffer.alloc(39_000, `tile ${query.get("id")}`);
-    response.writeHead(200, { "content-type": "application/x-protobuf", "content-length": tile.length });
+  'GET /tile'(_request, response, query) {
+    const tile = Buffer.alloc(39_000, `tile ${query.get('id')}`);
+    response.writeHead(200, { 'content-type': 'application/x-protobuf', 'content-length': tile.length });
     response.end(tile);
   },
 });
