@@ -1,4 +1,4 @@
-# A stack that is only played live. bench/faults/stack.ts describes the keys.
+# A stack with a few recordings, which the table of decisions leaves out. bench/faults/stack.ts describes the keys.
 seed: 125
 engine: compose
 folder: bench/faults/gitea/app

@@ -41,7 +41,7 @@ const reportedTrials = (stack: Stack): Trial[] =>
     });
   });
 
-/** These stacks have no recordings. */
+/** These stacks are played live, and lie outside the folder of the recorded stacks. */
 const liveStacks = ['shop', 'slurm', 'gitea'];
 
 function liveTrials(name: string, mayHavePrometheus: boolean): Trial[] {
