@@ -204,7 +204,8 @@ const doubtKinds = [
 export type DoubtKind = (typeof doubtKinds)[number];
 
 /** Whether a signal says only that output has fallen behind a line that it used to follow. */
-export const isLag = ({ stop, harm }: Pick<Signal, 'stop' | 'harm'>): boolean => stop?.leaderId !== undefined && !harm;
+export const isLag = ({ stop, harm }: { readonly stop?: RecordedStop | undefined; readonly harm?: true }): boolean =>
+  stop?.leaderId !== undefined && !harm;
 
 /** Whether a signal shows something unusual that the rules cannot call a fault, and that the language model is to judge. */
 export const isDoubt = (signal: Pick<Signal, 'kind' | 'stop' | 'harm'>): boolean =>

@@ -50,7 +50,7 @@ export interface IncidentSummary {
   /** The title that front ends show: the impact and the cause. */
   readonly headline: string;
   /** What the language model blames, if it has answered. `causes` are those of the rules. */
-  readonly culprit?: string;
+  readonly blamedByModel?: string;
   readonly entity: string;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -166,7 +166,7 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     state: incident.state,
     title: incident.title,
     headline: incidentTitle(knowledge, incident),
-    ...(culprit && { culprit: entityDisplayName(culprit) }),
+    ...(culprit && { blamedByModel: entityDisplayName(culprit) }),
     entity: entityDisplayName(incident.entity),
     openedAtMs: incident.openedAtMs,
     resolvedAtMs: incident.resolvedAtMs,

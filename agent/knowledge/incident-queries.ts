@@ -1,7 +1,7 @@
 import type { AlertSilence, FiredAlert } from '../../model/alerts/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
-import type { Knowledge } from './knowledge.ts';
+import type { Knowledge } from './knowledge-types.ts';
 import { activeMuteOf } from './notifications.ts';
 
 /** The unresolved incidents, most severe first. */

@@ -131,16 +131,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const isApart = isRollout && explaining !== undefined && isOlderOutage(explaining, group);
     const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
     if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
-    const wasDoubt = holdsOnlyDoubts(one);
-    for (const other of held.slice(1)) over.push(mergeInto(registry, one, other, input.nowMs));
-    for (const signal of group.signals) {
-      one.signals.set(signal.id, signal);
-      one.supersededSignalIds.delete(signal.id);
-    }
-    setSymptomsAside(one, group, input.nowMs);
-    // What the rules have found says more than the doubt that opened the incident.
-    if (wasDoubt)
-      one.incident = { ...one.incident, atMs: input.nowMs, entity: group.anchor, title: titleOf(group.anchor, group) };
+    over.push(...absorbGroup(registry, one, group, held.slice(1), input.nowMs));
     one.incident = refreshIncident(one, group, { topology, groups, ...input });
   }
   over.push(...correlateDoubts(registry, scope, unaccepted, input.excused, number));
@@ -161,6 +152,27 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     .map((one) => one.incident)
     .filter((i) => hasIncidentChanged(before.get(i.id), i));
   return { incidents: [...changed, ...over], diagnoses };
+}
+
+/** Gives an incident the signals of a group. Returns the other incidents that held some of them, which it merges. */
+function absorbGroup(
+  registry: IncidentRegistry,
+  one: TrackedIncident,
+  group: SignalGroup,
+  others: readonly TrackedIncident[],
+  nowMs: number,
+): Incident[] {
+  const wasDoubt = holdsOnlyDoubts(one);
+  const merged = others.map((other) => mergeInto(registry, one, other, nowMs));
+  for (const signal of group.signals) {
+    one.signals.set(signal.id, signal);
+    one.supersededSignalIds.delete(signal.id);
+  }
+  setSymptomsAside(one, group, nowMs);
+  // What the rules have found says more than the doubt that opened the incident.
+  if (wasDoubt)
+    one.incident = { ...one.incident, atMs: nowMs, entity: group.anchor, title: titleOf(group.anchor, group) };
+  return merged;
 }
 
 /** Gives each doubt an incident, and returns those that were merged into a fault's. */

@@ -91,8 +91,8 @@ export function incidentTable(io: CliIo, incidents: readonly IncidentSummary[]):
 /** A narrower terminal has no room for the cause, which the title names too. */
 const wideCells = 120;
 
-function causeText({ causes: [cause], culprit }: IncidentSummary): string {
-  if (culprit !== undefined) return t`the model blames ${culprit}`;
+function causeText({ causes: [cause], blamedByModel }: IncidentSummary): string {
+  if (blamedByModel !== undefined) return t`the model blames ${blamedByModel}`;
   return cause === undefined ? '-' : `${term(cause.kind)} ${cause.entity}`;
 }
 
