@@ -1,8 +1,4 @@
-import { isSameEntity } from '../../../model/entity.ts';
-import type { CauseKind, Diagnosis, Incident } from '../../../model/incident.ts';
-import { lookSource } from '../../../model/investigation/look.ts';
-import { isService, type ServiceScope } from './readings.ts';
-import { servicesBehind } from './service-graph.ts';
+import type { CauseKind } from '../../../model/incident.ts';
 
 /** Causes that are what is left when nothing else explains a service's symptoms. */
 export const causesByElimination: readonly CauseKind[] = [
@@ -15,22 +11,3 @@ export const causesByElimination: readonly CauseKind[] = [
 export const measuredAfterMs = 90_000;
 /** Rates are averages, so they show the whole of a change only after this long. */
 export const settlesMs = 75_000;
-
-/** Whether a new diagnosis only describes the restart or rollback of the service that the earlier one blames. */
-export function describesRepair(
-  scope: ServiceScope & { readonly incident: Incident },
-  { causes: [earlier] }: Diagnosis,
-  { causes: [next] }: Diagnosis,
-): boolean {
-  if (earlier === undefined || next === undefined) return false;
-  // A look finds nothing once the holder has restarted, while the symptoms of its victims linger.
-  const wasTraced = earlier.condition?.source === lookSource && next.suspected === true;
-  if (!wasTraced && !causesByElimination.includes(next.kind)) return false;
-  if (earlier.kind === next.kind && isSameEntity(earlier.entity, next.entity)) return false;
-  const { topology, incident, nowMs } = scope;
-  const sinceMs = Math.max(incident.openedAtMs, nowMs - measuredAfterMs);
-  return servicesBehind(topology, earlier.entity)
-    .filter((id) => wasTraced || isService(scope, id))
-    .flatMap((id) => topology.instancesOfWorkload.get(id) ?? [])
-    .some(({ state, startedAtMs }) => state === 'terminating' || state === 'starting' || (startedAtMs ?? 0) > sinceMs);
-}
