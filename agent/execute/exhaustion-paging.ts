@@ -2,11 +2,12 @@ import { isPagingAction } from '../../model/actions.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
+import { nearLimitRatio } from '../../model/prediction/predictor.ts';
 import { exhaustionOfSignal } from '../../model/prediction/signal.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { minuteMs } from '../../model/time.ts';
 import { incidentSeverityOf } from '../analyze/incidents/severity.ts';
-import { showsFault } from '../analyze/signals/meaning.ts';
+import { leadingTrack, type ResourceState, tracksOf } from '../analyze/predict/resources/tracks.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { actionHistory } from '../knowledge/action-history.ts';
@@ -18,6 +19,7 @@ import {
 } from '../knowledge/blocks.ts';
 import { exhaustionsOfIncident, type IncidentExhaustion, isUrgentStage } from '../knowledge/exhaustions.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
+import { adviceOf } from '../knowledge/model-advice.ts';
 import { isModelReading, type Planner } from '../plan/planner-state.ts';
 
 /* A resource that runs out pages by its time left, unless the agent will prevent that by itself. */
@@ -28,6 +30,12 @@ export interface ExhaustionWatch {
   /** An unattended plan has waited or run for the incident. */
   wasOnCourse?: boolean;
   isNoticeSent?: boolean;
+}
+
+export interface ExhaustionScope {
+  readonly knowledge: Knowledge;
+  readonly planner: Pick<Planner, 'byIncident'>;
+  readonly analysis: { readonly resources: ResourceState };
 }
 
 type ExhaustionNews =
@@ -42,13 +50,16 @@ const modelMayChooseUntilMs = 2.25 * minuteMs;
 
 /** Whether an incident's resources call for a notice or a page now. Updates `watch`. */
 export function exhaustionNewsOf(
-  { knowledge, planner }: { readonly knowledge: Knowledge; readonly planner: Pick<Planner, 'byIncident'> },
+  { knowledge, planner, analysis }: ExhaustionScope,
   incident: Incident,
   watch: ExhaustionWatch,
   nowMs: number,
 ): ExhaustionNews | null {
   const all = exhaustionsOfIncident(knowledge, incident);
-  const urgent = all.filter(({ exhaustion }) => isUrgentStage(exhaustion.stage));
+  const mayLevelOff = adviceOf(knowledge, incident.id)?.isHarmed === false;
+  const urgent = all.filter(
+    (one) => isUrgentStage(one.exhaustion.stage) && !(mayLevelOff && hasRoom(analysis.resources, one)),
+  );
   const mayBePlanned =
     isModelReading(planner, incident.id) &&
     urgent.every(({ expectedAtMs }) => expectedAtMs - nowMs > modelMayChooseUntilMs);
@@ -73,6 +84,17 @@ export function exhaustionNewsOf(
   if (isKnown || Math.abs(nowMs - incident.openedAtMs) < noticeDelayMs[isImminent ? 'imminent' : 'usual']) return null;
   const blocks = remediationBlocksOfIncident(knowledge, incident, nowMs);
   return { kind: 'notice', block: blocks.find(({ code }) => code !== 'GUARD_NOT_DUE') ?? blocks[0] ?? null };
+}
+
+/**
+ * The language model can read where a pool, a cache or a rotation will stop by itself. If it expects no failure, the page waits
+ * to see that, but only for as long as this holds.
+ */
+function hasRoom(resources: ResourceState, { signal: { entity, metric } }: IncidentExhaustion): boolean {
+  // The recorded forecast is renewed too rarely for the last minutes.
+  const { exhaustion, limit } = leadingTrack(tracksOf(resources, entity, metric ?? ''))?.forecast ?? {};
+  if (!exhaustion || !limit || exhaustion.stage === 'full' || exhaustion.pattern === 'expiry') return false;
+  return exhaustion.used < nearLimitRatio * limit.value && (limit.crossMsP50 ?? 0) > actMs;
 }
 
 /** A denial must end this long before the failure, for the plan to run in between. */
@@ -171,13 +193,6 @@ export function isSevereByPredictionsAlone({ signals }: Knowledge, incident: Inc
   const raised = incident.signalIds.flatMap((id) => signals.get(id) ?? []);
   const others = raised.filter((signal) => exhaustionOfSignal(signal) === undefined);
   return others.length < raised.length && !isHighSeverity({ severity: incidentSeverityOf(others) });
-}
-
-/** Whether nothing has failed yet, and all that an incident shows is resources that run out. Only their stage pages then. */
-export function isOnlyPredicted({ signals }: Knowledge, incident: Incident): boolean {
-  const raised = incident.signalIds.flatMap((id) => signals.get(id) ?? []);
-  const others = raised.filter((signal) => exhaustionOfSignal(signal) === undefined);
-  return others.length < raised.length && !others.some((signal) => showsFault(signal));
 }
 
 /** The escalation policy runs once for a prediction, and once more when it has come true. */

@@ -7,6 +7,7 @@ import { minuteMs, secondMs } from '../../model/time.ts';
 import { aftermathMs } from '../analyze/diagnose/rank-changes.ts';
 import { queueDrainsInMs } from '../analyze/health/symptoms.ts';
 import type { IncidentRegistry } from '../analyze/incidents/incident-registry.ts';
+import { isOnlyPredicted } from '../analyze/incidents/only-predicted.ts';
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { showsHarm } from '../analyze/signals/meaning.ts';
 import type { AgentNotification } from '../core.ts';
@@ -27,7 +28,7 @@ import { isHeldBackByModel } from '../plan/model/hold-back.ts';
 import type { Planner } from '../plan/planner-state.ts';
 import type { Policy } from '../policy/policy.ts';
 import { quietPeriodMs } from '../policy/workload-limits.ts';
-import { isOnlyPredicted, isSevereByPredictionsAlone } from './exhaustion-paging.ts';
+import { isSevereByPredictionsAlone } from './exhaustion-paging.ts';
 import { isMereWarning, planningMs, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How long an incident that needs a person may go unhandled. With 10 s for delivery, the page arrives within a minute. */
@@ -109,7 +110,7 @@ export function reasonToPage(
 /** In the mode `observe` nothing is ever repaired, so the lack of a repair says nothing about the fault. */
 function lacksRepair(scope: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   if (isHighSeverity(incident) || (scope.guard.mode ?? scope.guard.policy.mode) === 'observe') return false;
-  const cause = unrepairedCauseOf(scope, incident, nowMs);
+  const cause = isOnlyPredicted(scope.knowledge, incident) ? undefined : unrepairedCauseOf(scope, incident, nowMs);
   if (cause === undefined || isMereWarning(scope, incident, cause, nowMs)) return false;
   return isMinorAndLeftAlone(scope, incident, nowMs);
 }

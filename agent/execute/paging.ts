@@ -29,7 +29,7 @@ import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
 import { blindSpotNotice, isBlindSpotNotice } from './blind-spot-notice.ts';
-import { type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
+import { type ExhaustionScope, type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { followUpNotice, writtenOfferPage } from './follow-up-notice.ts';
 import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
@@ -68,7 +68,7 @@ export function createPagingState(): PagingState {
 }
 
 interface PagingScope extends PagingRuleScope, Pick<PageScope, 'pushed'> {
-  readonly analysis: PagingRuleScope['analysis'] & PageScope['analysis'];
+  readonly analysis: PagingRuleScope['analysis'] & PageScope['analysis'] & ExhaustionScope['analysis'];
   readonly calls: PagingState;
   readonly proposals?: Pick<ProposalState, 'drafting'>;
   readonly guard: PagingRuleScope['guard'] & { readonly policy: Pick<Policy, 'people'> };

@@ -1,3 +1,4 @@
+import type { Incident } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
@@ -6,6 +7,7 @@ import { chooserOf, isChosenByModel, isChosenByRules, isGuess } from '../../mode
 import type { ManualRepair } from '../../model/plans/moves.ts';
 import { type Statement, templated } from '../../model/statement.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
+import { isOnlyPredicted } from '../analyze/incidents/only-predicted.ts';
 import { applicationOfIncident } from '../analyze/services/incident-application.ts';
 import { workloadRef } from '../analyze/services/service-graph.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
@@ -57,9 +59,9 @@ export function isDraftedFromFacts(plan: Plan): ConditionResult {
 
 /**
  * Why the model wants a person to decide on a plan; undefined if it does not. An objection does not expire with the advice,
- * and holds for every open incident of the application, because the model is asked about only one of them. It also holds for
- * a node's incident that affects the same workload. It cannot stop a plan that has begun. The model's own words are not in
- * the journal, because they may quote logs.
+ * and holds for every open incident of the application, because the model is asked about only one of them. Two predictions each
+ * have their own request, so between them it holds only for the same workload, as it does for a node's incident. It cannot stop
+ * a plan that has begun. The model's own words are not in the journal, because they may quote logs.
  */
 export function riskNamedByModel(
   { knowledge, monitor }: { readonly knowledge: Knowledge; readonly monitor: Monitor },
@@ -70,11 +72,12 @@ export function riskNamedByModel(
   if (own === undefined || isPageOnlyPlan(plan) || knowledge.decisions.get(plan.decisionId)?.actions.size)
     return undefined;
   const topology = topologyOf(inventory);
+  const isAskedApart = (other: Incident) => [own, other].every((one) => isOnlyPredicted(knowledge, one));
   const others = openIncidents(knowledge)
     .filter(({ id }) => id !== own.id && mergedRepliesOf(knowledge, id).length > 0)
     .filter(
       (other) =>
-        applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own) ||
+        (applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own) && !isAskedApart(other)) ||
         other.workloadIds?.some((id) => own.workloadIds?.includes(id)),
     );
   const risks = [own, ...others].map(({ id }) => riskIn(mergedRepliesOf(knowledge, id), plan, topology));

@@ -45,7 +45,9 @@ export function checkTargetsAtOnce(context: GuardContext): GuardCheck {
   const { targets, max } = tightestTargetCount([...targetsOf(plan, own), ...inFlight], context);
   const numbers = statement('targets-at-once', { targets, max });
   if (targets <= max) return passedCheck('limits.targetsAtOnce', numbers);
-  const canRetry = isRecovery && new Set(own.map(({ target }) => entityKey(target))).size <= max;
+  // A recovery and a prevention keep their place, since only the plans in flight are in their way.
+  const ownTargets = new Set(targetsOf(plan, own).map(entityKey));
+  const canRetry = (isRecovery || plan.prevents !== undefined) && ownTargets.size <= max;
   return failedCheck(
     'limits.targetsAtOnce',
     'deny',

@@ -4,7 +4,7 @@ import type {
   ResourceReading,
   SampleObservation,
 } from '../../../model/observation.ts';
-import { resourceMetric, resourceType } from '../../../model/prediction/resource.ts';
+import { resourceKindOf, resourceMetric, resourceOfMetric, resourceType } from '../../../model/prediction/resource.ts';
 import { indexInventory } from '../inventory-index.ts';
 import type { Monitor } from '../monitor.ts';
 import { seriesName } from '../series-name.ts';
@@ -44,12 +44,17 @@ export function noteMemory({ quantities, inventory }: Monitor, sample: MetricSam
 
 /**
  * Takes the limit from a gauge of a server's connections.
- * @returns whether the sampled sockets show the same connections, so that one prediction is enough
+ * @returns whether the agent samples the same quantity itself, so that one prediction is enough
  */
 export function isGaugeSampled({ quantities }: Monitor, run: CommandObservation): boolean {
   const { name, gauge, instanceId: id, observedAtMs: atMs } = run;
-  if (gauge === undefined || id === undefined || !/(^|-)connections$/.test(name)) return false;
+  if (gauge === undefined || id === undefined) return false;
   const entity = { kind: 'instance', id } as const;
+  if (!/(^|-)connections(-|$)/.test(name))
+    return quantities
+      .of(entity)
+      .entries()
+      .some(([metric, usage]) => isFresh(usage, atMs) && isSameQuantity(gauge, metric, usage));
   const sampled = quantities.of(entity).get(connections);
   if (!isFresh(sampled, atMs)) return false;
   // The gauge's own session counts too, and a few may have come or gone since the sample.
@@ -58,6 +63,22 @@ export function isGaugeSampled({ quantities }: Monitor, run: CommandObservation)
   if (isSame)
     quantities.add(entity, reportedConnections, { used: gauge.used, given: gauge.limit, atMs, origin: 'gauge' });
   return isSame;
+}
+
+/** A gauge may count bytes in KiB, MiB or GiB. */
+const byteUnits = [1, 2 ** 10, 2 ** 20, 2 ** 30];
+/** Programs round a size, and a usage moves between a sample and the run of a gauge. Both are shares of the limit. */
+const sameWithin = { limit: 0.1, used: 0.15 };
+
+/** Whether a gauge has the limit that the kernel gives a sampled resource, and uses the same share of it. */
+function isSameQuantity(gauge: { used: number; limit: number }, metric: string, usage: RecentUsage): boolean {
+  const { used, given, origin } = usage;
+  if (given === null || (origin !== 'engine' && origin !== 'look')) return false;
+  const units = resourceKindOf(resourceOfMetric(metric)?.name ?? '')?.unit === 'By' ? byteUnits : [1];
+  return (
+    units.some((unit) => Math.abs(gauge.limit * unit - given) <= sameWithin.limit * given) &&
+    Math.abs(gauge.used / gauge.limit - used / given) <= sameWithin.used
+  );
 }
 
 /** Keeps what the sampler has found, and passes its measurements to the predictor. */

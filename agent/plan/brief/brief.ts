@@ -4,6 +4,7 @@ import { inLanguage } from '../../../model/messages/language.ts';
 import type { Brief, MenuEntry } from '../../../model/plans/brief.ts';
 import { sum } from '../../../model/statistics.ts';
 import { inTimeZone, isoTime } from '../../../model/text.ts';
+import { isOnlyPredicted } from '../../analyze/incidents/only-predicted.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
 import { instanceAtAddress } from '../../monitor/instance-addresses.ts';
 import { withoutPromptInjection } from '../../monitor/logs/prompt-injection.ts';
@@ -225,6 +226,9 @@ function openingOf(scope: BriefScope, prefix: string): string[] {
     scope.hasArrivedLate
       ? `The agent has watched for only ${span(watchedMs)}, so it does not know when the fault began${onsetMs < nowMs - watchedMs ? `; it guesses ${ago(scope, onsetMs)}` : ''}. The past is what the engine and the metrics server have kept, so a change may be missing, and "before" may be unknown or a part of the fault.`
       : `The first symptom began ${ago(scope, onsetMs)}.`,
+    incident &&
+      isOnlyPredicted(scope.agent.knowledge, incident) &&
+      `Answer only about this forecast, since every other has a request of its own: ${scope.quote(incident.title, 140)}`,
     `A→B compares before (${span(nowMs - before.fromMs)} to ${ago(scope, before.toMs)}) with now (the last ${span(nowMs - now.fromMs)}). A single value has not changed, and ? was not measured.`,
     prefix !== '' && `Names are mostly written without their prefix ${scope.quote(prefix, 70)}`,
     others.length > 0 && `${others.length} workloads are left out, as less relevant or as another team's.`,

@@ -2,12 +2,15 @@ import { formatMetricValue } from '../../../model/messages/en/numbers.ts';
 import type { Exhaustion } from '../../../model/prediction/exhaustion.ts';
 import { type Forecast, limitForecastTtlMs } from '../../../model/prediction/forecast.ts';
 import { percentText } from '../../../model/text.ts';
+import { exhaustionsOfIncident } from '../../knowledge/exhaustions.ts';
 import { ago, nameOf, span } from './figures.ts';
 import type { BriefScope } from './scope.ts';
 
-/** What is predicted to run out or to fail, the soonest first. */
+/** What is predicted to run out or to fail, the soonest first. What the incident itself predicts comes before all. */
 export function forecastFacts(scope: BriefScope): string[] {
   const { forecasts, predictions } = scope.agent.knowledge;
+  const ofIncident = scope.incident ? exhaustionsOfIncident(scope.agent.knowledge, scope.incident) : [];
+  const own = new Set<Exhaustion | undefined>(ofIncident.map(({ exhaustion }) => exhaustion));
   const limits = [...forecasts.values()].flatMap((forecast) => {
     const { atMs, limit, entity, standsForMs = limitForecastTtlMs } = forecast;
     if (scope.nowMs - atMs >= standsForMs || !scope.concerns(entity)) return [];
@@ -15,7 +18,10 @@ export function forecastFacts(scope: BriefScope): string[] {
       return { inMs: Number.MAX_VALUE, text: describeExhaustion(scope, forecast.exhaustion, '') };
     if (limit?.crossMsP50 == null) return [];
     const inMs = atMs + limit.crossMsP50 - scope.nowMs;
-    return { inMs, text: describeLimit(scope, forecast, limit.value, inMs) };
+    return {
+      inMs: own.has(forecast.exhaustion) ? -Number.MAX_VALUE : inMs,
+      text: describeLimit(scope, forecast, limit.value, inMs),
+    };
   });
   const failures = [...predictions.values()].flatMap((prediction) => {
     const { atMs, entity, how, probability, horizonMs, standsForMs = horizonMs, reasons, metric } = prediction;

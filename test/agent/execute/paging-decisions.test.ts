@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { trackIncident } from '../../../agent/analyze/incidents/incident-registry.ts';
 import { createIncidentRegistry } from '../../../agent/analyze/incidents/incidents.ts';
+import { createResourceState } from '../../../agent/analyze/predict/resources/tracks.ts';
 import type { AgentNotification, CoreInput } from '../../../agent/core.ts';
 import { createPagingState, pageAfterAction, pageOnCall, recordPage } from '../../../agent/execute/paging.ts';
 import { failedCheck } from '../../../agent/guard/check.ts';
@@ -83,7 +84,7 @@ function pagingAfter(...records: AgentRecord[]) {
   const agent = {
     calls: createPagingState(),
     knowledge: createKnowledge(),
-    analysis: { incidents: createIncidentRegistry() },
+    analysis: { resources: createResourceState(), incidents: createIncidentRegistry() },
     guard: { policy },
     planner: { byIncident: new Map() },
     monitor: createMonitor({ clusterId: 'test' }),

@@ -4,7 +4,7 @@ import { minuteMs } from '../../../model/time.ts';
 import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
 import { sentBy } from '../../fixtures/task-stack/screens.ts';
 import type { StackSetup } from '../../fixtures/task-stack/watch.ts';
-import { type Reply, startWithModel } from '../plan/model/fixture.ts';
+import { startWithModel } from '../plan/model/fixture.ts';
 
 /** A quantity of one instance, which the sampler measures. */
 export interface Leak extends Pick<Measurement, 'resource' | 'limit'> {
@@ -35,7 +35,7 @@ export class LeakingStack {
   readonly #actedAtMs = new Map<string, number>();
 
   /** @param reply what the language model answers, if there is one */
-  constructor(leaks: readonly Leak[], setup: StackSetup = {}, reply?: Reply) {
+  constructor(leaks: readonly Leak[], setup: StackSetup = {}, reply?: Parameters<typeof startWithModel>[0][number]) {
     let night!: Night;
     const start = (all: StackSetup = {}) => {
       night = new Night(all, 0);

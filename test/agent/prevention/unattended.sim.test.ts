@@ -189,6 +189,45 @@ describe('the model', () => {
     expect(stack.peaks[0]).toBeLessThan(480);
   });
 
+  test('is told which forecast it is asked about, and may choose a repair that must wait for another', () => {
+    const asked: string[] = [];
+    const stack = new LeakingStack([{ ...threads, isCured: true }, volume], accepted(true), ({ user }) => {
+      const forecast = /Answer only about this forecast.*/.exec(user)?.[0] ?? '';
+      asked.push(forecast);
+      return forecast.includes('disk') ? choosesCleanUp : { choices: ['restart api'] };
+    }).run(13);
+    expect(asked.join()).toMatch(/api-1 will run out of threads/);
+    expect([stack.actions.toSorted(), stack.pages()]).toEqual([[...renewal, 'custom.clean-up db'].toSorted(), []]);
+  });
+
+  test('stops only the repair of the forecast for which it names a risk', () => {
+    const stack = new LeakingStack([{ ...threads, isCured: true }, volume], accepted(true), ({ user }) =>
+      /Answer only about this forecast.*disk/.test(user)
+        ? { choices: ['wait'], risk: 'It is the only dump.' }
+        : { choices: ['restart api'] },
+    ).run(13);
+    expect(stack.actions).toEqual(renewal);
+  });
+
+  describe('expects a growth to stop by itself', () => {
+    const calm = { choices: ['wait'], harmed: false };
+    const rotating = { ...volume, used: (minutes: number) => Math.min(0.84e9, leakTo(1e9)(minutes)) };
+
+    test.each<[string, Reply | undefined, number]>([
+      ['and is right, so nobody is paged', calm, 0],
+      ['which the rules alone cannot know', undefined, 1],
+    ])('%s', (_, reply, pages) => {
+      const stack = new LeakingStack([rotating], {}, reply).run(13);
+      expect([stack.pages().length, stack.notices().length > 0]).toEqual([pages, true]);
+    });
+
+    test('and is wrong, so on-call is paged before the failure', () => {
+      const stack = new LeakingStack([volume], {}, calm).run(11);
+      expect(stack.pages()).toMatchObject([{ severity: 2 }]);
+      expect(stack.minuteOf(stack.pages()[0]!.raisedAtMs)).toBeLessThan(10.5);
+    });
+  });
+
   describe('may write a repair', () => {
     const writes = { choices: ['STEPS'], steps: [command('clean', { in: 'db' })] } as Reply;
     const writing = () => ({ extendsEngine: writtenEngine(() => undefined).extendsEngine });

@@ -182,6 +182,27 @@ describe('limits', () => {
   });
 
   test.each([
+    ['repeats the sampled descriptors', { used: 210, limit: 500 }, 0],
+    ['repeats a volume in KiB', { used: 30_000, limit: 65_000 }, 0],
+    ['has another limit', { used: 40, limit: 100 }, 1],
+    ['uses another share of the same limit', { used: 400, limit: 500 }, 1],
+  ])('a gauge that %s gives %j, and has %d readings of its own', async (_, gauge, ownReadings) => {
+    const stack = database(() => clients(10));
+    await stack.run(10);
+    const { nowMs } = stack.state;
+    const entity = { kind: 'instance', id: 'db-1' } as const;
+    const measured = [
+      { resource: 'descriptors', part: null, used: 200, limit: 500 },
+      { resource: 'disk', part: '/spool', used: 30 * MiB, limit: 64 * MiB },
+    ];
+    stack.ingest({ kind: 'sample', source: 'docker', observedAtMs: nowMs, entity, measured });
+    const about = { kind: 'command', source: 'commands', observedAtMs: nowMs, startedAtMs: nowMs } as const;
+    const run = { list: 'gauges', name: 'db-usage', purpose: '', result: 'passed', lines: [] } as const;
+    stack.ingest({ ...about, ...run, entity: { kind: 'workload', id: 'db' }, instanceId: 'db-1', gauge }, 'queried');
+    expect(readingsOf(stack, 'db-usage')).toHaveLength(ownReadings);
+  });
+
+  test.each([
     ['--maxmemory 90mb --maxmemory-policy allkeys-lru', 96, 'ceiling'],
     ['--maxmemory 90mb --maxmemory-policy allkeys-lru', 115, 'cliff'],
     ['--maxmemory 125mb --maxmemory-policy allkeys-lru', 60, 'cliff'],
