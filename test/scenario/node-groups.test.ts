@@ -255,7 +255,8 @@ describe('node groups on the simulator', () => {
     expect(t.minuteOf(action)).toBeLessThan(22);
     expect(new Set(t.outcomes('reserve-nodes'))).toEqual(new Set(results));
     // A replica that waits a minute for its node is a SEV3, whatever the playbooks.
-    expect(t.pages().filter((page) => !JSON.stringify(page).includes('unschedulable'))).toEqual([]);
+    const isOfWaitingReplica = (page: object) => /worker could not be started/.test(JSON.stringify(page));
+    expect(t.pages().filter((page) => !isOfWaitingReplica(page))).toEqual([]);
     expect([t.pool.min, t.pool.reserved]).toEqual([2, 0]);
     expect(new Set(t.world.truth.actions.map(({ spec }) => spec.name))).toEqual(new Set([action, 'workload.scale']));
   });
