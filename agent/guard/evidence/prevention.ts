@@ -145,12 +145,18 @@ export const preventionHasNotFailed = ofEachWorkload((id, given) => {
     : met(phrase('this move has not failed on {0}'), id);
 });
 
-/** The engine would refuse the copy only at the last moment, when there may be no time left for another plan. */
-export const mayBeCopied = ofEachWorkload((id, { topology }) =>
-  (topology.workloads.get(id)?.scaleRange?.max ?? 2) >= 2
+/**
+ * The engine would refuse the copy only at the last moment, when there may be no time left for another plan. The copy of a
+ * client would open connections of its own to the server that has few left.
+ */
+export const mayBeCopied = ofEachWorkload((id, { topology, resources, plan: { prevents } }) => {
+  const tracks = prevents ? tracksOf(resources, prevents.entity, prevents.metric) : [];
+  if (prevents && tracks.some(({ holder }) => holder?.id === id))
+    return unmet(phrase('a second replica of {0} would take more connections of {1}'), id, prevents.entity.id);
+  return (topology.workloads.get(id)?.scaleRange?.max ?? 2) >= 2
     ? met(phrase('the engine can run a second replica of {0}'), id)
-    : unmet(phrase('{0} cannot go above {1}, because a copy would share a host port or a volume'), id, 1),
-);
+    : unmet(phrase('{0} cannot go above {1}, because a copy would share a host port or a volume'), id, 1);
+});
 
 /** A dependency that is only predicted to fail is still up. It may be the very server whose connections the target holds. */
 export const ignoringPredictions =

@@ -29,7 +29,9 @@ export function checkTargetsAtOnce(context: GuardContext): GuardCheck {
   const own = purpose === 'undo' ? actions : plan.steps.map((step) => step.action);
   const isRecovery = onlyRestoresCapacity(context);
   // A plan that only restores lost capacity does not wait for plans that only page on-call.
-  const others = inFlightPlansInScope(context).filter((other) => !isRecovery || !isPageOnlyPlan(other));
+  const running = inFlightPlansInScope(context).filter((other) => !isRecovery || !isPageOnlyPlan(other));
+  // Other plans may begin while a renewal is only watched, and must not keep its temporary replica from being removed.
+  const others = purpose === 'undo' && surgedWorkloadOf(plan, context.facts.inventory) ? [] : running;
   // A host being patched counts as one target, including its systemd units and their replica groups.
   // So does a replica together with the temporary one that stands in for it.
   const targetsOf = (its: Plan, steps: readonly ActionSpec[]) =>

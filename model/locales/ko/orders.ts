@@ -56,6 +56,7 @@ export const orderTexts = {
   'the agent removes only containers that it added, so {0} cannot go below {1}':
     '에이전트는 직접 추가한 컨테이너만 제거하므로 {0}의 최소 개수는 {1}개입니다',
   'lower the count where you set it, such as in the Compose file': 'Compose 파일 등 개수를 설정한 곳에서 줄이세요',
+  'a second replica of {0} would take more connections of {1}': '{0}의 두 번째 복제본은 {1}의 연결을 더 차지합니다',
   '{0} cannot go above {1}, because a copy would share a host port or a volume':
     '복제본이 호스트 포트나 볼륨을 공유하게 되므로 {0}의 최대 개수는 {1}개입니다',
   'give each replica its own, and raise the count where you set it':

@@ -76,6 +76,20 @@ describe('a leak toward a cliff', () => {
     expect(stack.peaks[0]).toBeLessThan(95);
   });
 
+  test('of connections gets no second replica of the client, which would open more of them', () => {
+    const stack = new LeakingStack([{ ...connections, isCured: true }]).run(12);
+    expect([stack.actions, stack.pages()]).toEqual([[restart], []]);
+  });
+
+  test('in two services loses its second replica on time, although the other service is being renewed', () => {
+    const cured = { ...threads, isCured: true };
+    const later = { ...cured, id: 'tax-1', used: (minutes: number) => leakTo(500)(Math.max(0, minutes - 2)) };
+    const stack = new LeakingStack([cured, later]).run(14);
+    expect([stack.outcomes().map(({ result }) => result), stack.pages()]).toEqual([['succeeded', 'succeeded'], []]);
+    const [alone] = new LeakingStack([cured]).run(11).outcomes();
+    expect(stack.outcomes()[0]?.atMs).toBe(alone?.atMs);
+  });
+
   test('of memory in an only replica gets a higher limit if the model chooses that', () => {
     const memory = { ...threads, resource: 'memory', limit: 2 ** 28, used: leakTo(2 ** 28) };
     const setup = { ...fixedPort, accepts: ['workload.set-resources'] } as const;
