@@ -90,6 +90,16 @@ describe('a second replica beside an only one', () => {
     expect(surge({ role: 'storage' }, { facts })).toBe('deny limits.allowSurge');
   });
 
+  test('is not added while another plan runs, but is removed', () => {
+    const own = { labels: { 'homeostat.surge': 'true' } };
+    const facts = {
+      inFlight: [{ ...planFor([actionOn('instance.restart', 'worker-1')]), decisionId: 'D-9' as const }],
+    };
+    expect(surge(own, { facts })).toBe('deny limits.targetsAtOnce');
+    const removal = actionOn('workload.scale', 'web', { to: 1 });
+    expect(surge(own, { facts, purpose: 'undo', actions: [removal] })).toMatch(/^auto/);
+  });
+
   test('counts as a target of its own if it stays', () => {
     expect(surge({ labels: { 'homeostat.surge': 'true' } }, {}, false)).toBe('deny limits.targetsAtOnce');
   });

@@ -81,13 +81,11 @@ describe('a leak toward a cliff', () => {
     expect([stack.actions, stack.pages()]).toEqual([[restart], []]);
   });
 
-  test('in two services loses its second replica on time, although the other service is being renewed', () => {
+  test('in two services is ended in both, although their renewals overlap', () => {
     const cured = { ...threads, isCured: true };
     const later = { ...cured, id: 'tax-1', used: (minutes: number) => leakTo(500)(Math.max(0, minutes - 2)) };
     const stack = new LeakingStack([cured, later]).run(14);
     expect([stack.outcomes().map(({ result }) => result), stack.pages()]).toEqual([['succeeded', 'succeeded'], []]);
-    const [alone] = new LeakingStack([cured]).run(11).outcomes();
-    expect(stack.outcomes()[0]?.atMs).toBe(alone?.atMs);
   });
 
   test('of memory in an only replica gets a higher limit if the model chooses that', () => {
@@ -113,7 +111,7 @@ describe('a prevention does not run alone, and on-call is warned 2 min ahead and
   const asking = { policy: presetPolicy('autonomous@1') };
 
   test.each<[string, Leak[], StackSetup, string[]]>([
-    ['if only the model calls the limit a cliff', [byModel], {}, ['cliff']],
+    ['if only the model calls the limit a cliff', [byModel], {}, ['copy', 'cliff']],
     ['if work waits in the process', [threads, queue], {}, ['no-waiting-work']],
     ['under a policy that would not restart it after the failure either', [threads], asking, []],
     ['if nothing can restart a data store', [{ ...threads, id: 'db-1' }], {}, []],
