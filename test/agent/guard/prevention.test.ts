@@ -60,7 +60,10 @@ describe('a second replica beside an only one', () => {
     });
     const plan: Partial<Plan> = {
       cause: { kind: 'memory-leak', entity: restart.target, confidence: 0.9, signals: 1 },
-      steps: [testStep(scale, { until: ['true'] }), testStep(restart, { id: 's2' })],
+      steps: [
+        testStep(scale, { until: ['true'], undo: actionOn('workload.scale', 'web', { to: 1 }) }),
+        testStep(restart, { id: 's2' }),
+      ],
       verification: { ...planFor([restart]).verification, ...(afterwards && { afterwards: 'undo' }) },
     };
     return verdictFor({
@@ -96,8 +99,7 @@ describe('a second replica beside an only one', () => {
       inFlight: [{ ...planFor([actionOn('instance.restart', 'worker-1')]), decisionId: 'D-9' as const }],
     };
     expect(surge(own, { facts })).toBe('deny limits.targetsAtOnce');
-    const removal = actionOn('workload.scale', 'web', { to: 1 });
-    expect(surge(own, { facts, purpose: 'undo', actions: [removal] })).toMatch(/^auto/);
+    expect(surge(own, { facts, purpose: 'undo' })).toMatch(/^auto/);
   });
 
   test('counts as a target of its own if it stays', () => {
