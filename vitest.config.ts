@@ -44,7 +44,7 @@ const isolated = [
   // These change the environment, the timers or the terminal.
   'test/{net,recordings,tui}/**/*.test.{ts,tsx}',
   'test/bench/faults/kubernetes.test.ts',
-  'test/engines/{docker/client,hosts/inventory,kafka/sasl,openstack/openstack,shared/engine-latency}.test.ts',
+  'test/engines/{docker/{client,large-engine},hosts/inventory,kafka/sasl,openstack/openstack,shared/engine-latency}.test.ts',
   'test/{investigations/{daemon,front-ends,model},llm/{chat-model,keys,providers},tools/opentelemetry-docs}.test.ts',
 ];
 const simulation = ['test/{campaign,scenario,sim}/**/*.test.ts', 'test/**/*.sim.test.ts'];

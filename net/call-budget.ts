@@ -32,3 +32,13 @@ export function callBudget(perMinute: number, clock: Clock): ApiCallBudget {
     },
   };
 }
+
+/** A budget for less urgent calls, which are refused once this share of the whole is used. */
+export function shareOfCalls(calls: ApiCallBudget, ratio: number): ApiCallBudget {
+  const perMinute = Math.floor(ratio * calls.perMinute);
+  return {
+    perMinute,
+    take: (count) => calls.used() + count <= perMinute && calls.take(count),
+    used: () => calls.used(),
+  };
+}

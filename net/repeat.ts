@@ -12,17 +12,20 @@ interface Schedule {
   readonly timer: Timer;
   /** A function is asked after each run. */
   readonly intervalMs: number | (() => number);
+  /** The least time from the end of a run to one that `now` asks for; none by default. */
+  readonly pauseMs?: () => number;
   readonly past?: PastTime | undefined;
 }
 
 /** Runs `work` now, and again `intervalMs` after each run ends, so that requests to a slow source do not pile up. */
 export function startRepeatingTask(
-  { clock, timer, intervalMs, past }: Schedule,
+  { clock, timer, intervalMs, pauseMs = () => 0, past }: Schedule,
   work: () => Promise<void>,
 ): RepeatingTask {
   let ended = false;
   let busy = false;
   let isRerunRequested = false;
+  let pausedUntilMs = 0;
   let cancel = (): void => {};
 
   const run = async (): Promise<void> => {
@@ -31,10 +34,12 @@ export function startRepeatingTask(
     do {
       isRerunRequested = false;
       await work();
-    } while (isRerunRequested && !ended);
+    } while (isRerunRequested && !ended && pauseMs() === 0);
     busy = false;
-    if (!ended)
-      cancel = timer.setAt(clock.nowMs() + (typeof intervalMs === 'number' ? intervalMs : intervalMs()), start);
+    if (ended) return;
+    const afterMs = typeof intervalMs === 'number' ? intervalMs : intervalMs();
+    pausedUntilMs = clock.nowMs() + Math.min(afterMs, pauseMs());
+    cancel = timer.setAt(isRerunRequested ? pausedUntilMs : clock.nowMs() + afterMs, start);
   };
   const start = (): void => {
     const running = run();
@@ -45,7 +50,11 @@ export function startRepeatingTask(
   return {
     now() {
       if (busy) isRerunRequested = true;
-      else if (!ended) start();
+      if (busy || ended) return;
+      const waitMs = Math.min(pauseMs(), pausedUntilMs - clock.nowMs());
+      if (waitMs <= 0) return start();
+      cancel();
+      cancel = timer.setAt(clock.nowMs() + waitMs, start);
     },
     end() {
       ended = true;

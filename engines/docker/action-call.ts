@@ -3,6 +3,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionCall, EngineActionResponse } from '../../agent/ports.ts';
 import { refusedActionResponse, unknownActionResponse } from '../../model/actions/action-answer.ts';
 import { allowedMs } from '../../model/deadline.ts';
+import type { EntityRef } from '../../model/entity.ts';
 import type { Preflight } from '../shared/preflight.ts';
 import { dockerErrorMessage, dockerErrorStatus } from './client.ts';
 import {
@@ -11,7 +12,8 @@ import {
   containerVersionOf,
   containerWorkloadIdOf,
 } from './container.ts';
-import { desiredReplicasOf, readContainers } from './inventory.ts';
+import { ContainerInspections } from './container-inspections.ts';
+import { desiredReplicasOf } from './inventory.ts';
 import type { ContainerLifecycles } from './lifecycles.ts';
 import type { RemovedContainers } from './removed-containers.ts';
 
@@ -31,6 +33,8 @@ export interface DockerActionCall<Spec extends ActionCall['spec'] = ActionCall['
   readonly startedAtMs: number | null | undefined;
   readonly removed: Pick<RemovedContainers, 'of' | 'missed'>;
   readonly lifecycles: ContainerLifecycles;
+  /** What the collector has read. Without it, every container is inspected. */
+  readonly inspections?: ContainerInspections | undefined;
   /** The files that were last seen copied into a workload's containers, and whether a deploy has changed one. */
   readonly copiesOf: (workloadId: string) => { readonly paths: readonly string[]; readonly haveChanged: boolean };
   /** Deadline for sending requests, in Unix ms. After it, another agent process may have taken over as leader. */
@@ -87,13 +91,29 @@ export function dockerErrorToActionResponse(error: unknown, call: DockerActionCa
     : unknownActionResponse(dockerErrorMessage(error));
 }
 
-export async function readMembers({
-  docker,
-  label,
-  signal,
-  lifecycles,
-}: Pick<DockerActionCall, 'docker' | 'label' | 'signal' | 'lifecycles'>): Promise<ContainerInspectInfo[]> {
-  return lifecycles.membersOf(await readContainers(docker, label, signal));
+type Targeted = { readonly spec: { readonly target: EntityRef } };
+
+/** The workload of an action whose target is no instance. */
+export const targetWorkloadIdOf = ({ spec }: Targeted) => spec.target.id.replace(/^Workload\//, '');
+
+type ContainerAccess = Pick<DockerActionCall, 'docker' | 'label' | 'signal' | 'inspections'>;
+
+/** Reads the cluster's containers: those of the targets afresh, and the others only if they have changed. */
+export function readContainers(
+  { docker, label, signal, inspections = new ContainerInspections() }: ContainerAccess,
+  targets: readonly EntityRef[],
+): Promise<ContainerInspectInfo[]> {
+  inspections.expireEntities(targets);
+  return inspections.read(docker, label, signal);
+}
+
+/** The container of each instance. Those of the call's target are read afresh. */
+export async function readMembers(
+  call: ContainerAccess & Pick<DockerActionCall, 'lifecycles'> & Targeted,
+): Promise<ContainerInspectInfo[]> {
+  const { target } = call.spec;
+  const own = target.kind === 'instance' ? target : ({ kind: 'workload', id: targetWorkloadIdOf(call) } as const);
+  return call.lifecycles.membersOf(await readContainers(call, [own]));
 }
 
 /**

@@ -157,6 +157,11 @@ export function dockerErrorStatus(error: unknown): number | null {
   return typeof status === 'number' ? status : null;
 }
 
+export function nullIfNotFound(error: unknown): null {
+  if (dockerErrorStatus(error) === 404) return null;
+  throw error;
+}
+
 /** The engine's error message on one line, without the client library's prefix. */
 export function dockerErrorMessage(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

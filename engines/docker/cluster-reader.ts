@@ -16,6 +16,7 @@ import {
   containerWorkloadIdOf,
   swarmTaskLabel,
 } from './container.ts';
+import { ContainerInspections } from './container-inspections.ts';
 import { readDockerEventHistory } from './event-history.ts';
 import { type ContainerHistory, containerHistory } from './history.ts';
 import {
@@ -52,6 +53,7 @@ export interface DockerClusterReader {
   readonly history: ContainerHistory;
   readonly removed: RemovedContainers;
   readonly lifecycles: ContainerLifecycles;
+  readonly inspections: ContainerInspections;
   /** What these have read shows in the edges of later snapshots. */
   readonly configs: MountedConfigs;
   readonly layers: LayerFiles;
@@ -102,6 +104,7 @@ export function dockerClusterReader(
     ignored: new Set(),
   };
   const { history, removed, lifecycles, configs, layers, addresses } = memory;
+  const inspections = new ContainerInspections();
   const swarm = new SwarmServicePoller(label);
   versions?.remember(changeHistory?.replacedContainers(clock.nowMs()) ?? []);
   return {
@@ -109,6 +112,7 @@ export function dockerClusterReader(
     history,
     removed,
     lifecycles,
+    inspections,
     configs,
     layers,
     read: inTurn(async (signal) => {
@@ -118,7 +122,7 @@ export function dockerClusterReader(
         const client = await docker();
         if (memory.members === null)
           await Promise.race([replayEventHistory(memory, client, observedAtMs, signal), aborted(signal)]);
-        const snapshot = await Promise.race([readDockerSnapshot(client, label, signal), aborted(signal)]);
+        const snapshot = await Promise.race([readDockerSnapshot(client, label, inspections, signal), aborted(signal)]);
         const changes = applySnapshot(memory, snapshot, observedAtMs);
         const own = partOf(memory, snapshot, observedAtMs);
         const tasks = snapshot.containers.filter(({ Config }) => swarmTaskLabel in Config.Labels).length;
@@ -152,13 +156,23 @@ export function dockerClusterReader(
   };
 }
 
-/** Lets one read run at a time. An older snapshot that arrived after a newer one would look like a change back. */
+/**
+ * Lets one read run at a time. An older snapshot that arrived after a newer one would look like a change back. Callers that
+ * have waited together share the next snapshot, and the first of them gets its changes.
+ */
 function inTurn(read: DockerClusterReader['read']): DockerClusterReader['read'] {
   let queue: Promise<unknown> = Promise.resolve();
+  let begun = 0;
+  let last: { readonly number: number; readonly seen: DockerReadResult } | null = null;
   return (signal) => {
-    const earlier = queue;
+    const [earlier, begunBefore] = [queue, begun];
+    const readOrShare = async (): Promise<DockerReadResult> => {
+      if (last?.seen.ok && last.number > begunBefore) return { ...last.seen, changes: [] };
+      last = { number: ++begun, seen: await read(signal) };
+      return last.seen;
+    };
     const result = Promise.race([aborted(signal), earlier]).then(
-      () => read(signal),
+      readOrShare,
       (error): DockerReadResult => ({ ok: false, why: dockerErrorMessage(error) }),
     );
     queue = earlier.then(() => result);

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ContainerInspectInfo } from 'dockerode';
 import { isStatelessRole } from '../../model/cluster/stored-data.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Instance, InstanceState, ProcessExit, WorkloadRole } from '../../model/inventory.ts';
 import { workloadRoles } from '../../model/inventory.ts';
 import { withoutInterimRole } from './replace/interim-names.ts';
@@ -186,12 +187,12 @@ export function isContainerReplaceable(container: ContainerSettings): boolean {
  * A number by which an action detects that a container changed after planning. It changes if the container is recreated
  * or its limits change, but not on a restart.
  */
-export function containerGenerationOf(container: ContainerSettings): string {
+export const containerGenerationOf = memoizeWeak((container: ContainerSettings): string => {
   const { NanoCpus, CpuQuota, CpuPeriod, Memory } = container.HostConfig;
   const spec = [container.Id, NanoCpus, CpuQuota, CpuPeriod, Memory].join(' ');
   const digest = createHash('sha256').update(spec).digest().readUIntBE(0, 3) & 0xfffff;
   return String(Math.floor(Date.parse(container.Created) / 1000) * 2 ** 20 + digest);
-}
+});
 
 /** Unix ms, or null for Docker's zero date. */
 export function parseDockerTimeMs(text: string): number | null {

@@ -17,6 +17,7 @@ import {
   type LazyDockerClient,
   readOnlyDockerClient,
 } from './client.ts';
+import type { ContainerInspections } from './container-inspections.ts';
 import {
   readBackContainerNetwork,
   readBackContainerRestart,
@@ -55,6 +56,8 @@ export interface DockerActuatorOptions extends WrittenStepOptions {
    * Docker's events.
    */
   readonly lifecycles?: ContainerLifecycles;
+  /** The collector's inspections, so that an action need not repeat those of unchanged containers. */
+  readonly inspections?: ContainerInspections;
   /** Container settings of earlier versions, as recorded by the collector. Without them, rollbacks are refused. */
   readonly versions?: ContainerVersionHistory | undefined;
   /** The collector's change history. Without it, no change can be undone. */
@@ -78,7 +81,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
   const lastAddressOf = options.lastAddressOf ?? (() => null);
 
   const open = callOpener(options, docker);
-  const recovery = new ReplacementRecovery(docker, options.label);
+  const recovery = new ReplacementRecovery(docker, options.label, options.inspections);
   const [longCalls, commands] = [new LongCalls(), new CommandCalls()];
   const temporaries = new TemporaryContainers(docker, options.label);
 
@@ -136,7 +139,7 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
     preflight: preflightOf(execute),
     readBack: (call, intendedAtMs, done) => void readBackEffect(call, intendedAtMs).then(done),
     cleanUp(report) {
-      if (options.lifecycles?.replacing.size) recovery.cleanUp(report);
+      if (options.lifecycles?.replacing.size) recovery.cleanUp(options.lifecycles.replacing, report);
       temporaries.cleanUp(report);
     },
   };
@@ -144,9 +147,10 @@ export function dockerActuator(options: DockerActuatorOptions): Actuator {
 
 const writtenPreviewer = (options: DockerActuatorOptions, docker: LazyDockerClient) =>
   writtenPreviewOf(async (request) => {
-    const { label, lifecycles = new ContainerLifecycles() } = options;
+    const { label, inspections, lifecycles = new ContainerLifecycles() } = options;
     const access = { docker: await docker(), signal: AbortSignal.timeout(previewTimeoutMs) };
-    const preview = { ...options, ...access, members: await readMembers({ ...access, label, lifecycles }) };
+    const members = await readMembers({ ...access, label, inspections, lifecycles, spec: request });
+    const preview = { ...options, ...access, members };
     return request.kind === 'command' ? previewDockerCommand(preview, request) : previewDockerSetting(preview, request);
   });
 
@@ -166,6 +170,7 @@ function callOpener(options: DockerActuatorOptions, docker: LazyDockerClient) {
     startedAtMs: call.startedAtMs,
     removed: options.removed ?? { of: () => [], missed: () => [] },
     lifecycles: options.lifecycles ?? new ContainerLifecycles(),
+    inspections: options.inspections,
     latencyMs: call.latencyMs,
     isCanary: call.isCanary,
     isReturn: call.isReturn,

@@ -10,12 +10,14 @@ import type {
 } from '../../agent/ports.ts';
 import { requestsIn } from '../../model/deadline.ts';
 import type { Observation } from '../../model/observation.ts';
+import { shareOfCalls } from '../../net/call-budget.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { EngineLatency } from '../shared/engine-latency.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import { createLazyDockerClient, type DockerAddress } from './client.ts';
 import { type DockerClusterReader, dockerClusterReader } from './cluster-reader.ts';
 import { containerCpuLimitOf, containerInstanceIdOf, matchesDockerLabel, swarmTaskLabel } from './container.ts';
+import type { ContainerInspections } from './container-inspections.ts';
 import { followDockerEvents } from './event-stream.ts';
 import { type DockerEvent, dockerEventToClusterEvent, eventContainerId } from './events.ts';
 import type { ContainerLifecycles } from './lifecycles.ts';
@@ -35,7 +37,7 @@ export interface DockerCollectorOptions {
   readonly calls?: ApiCallBudget | undefined;
   /** Persists container settings across agent restarts; nothing is persisted if absent. */
   readonly store?: IntegrationStateStore;
-  /** Inventory poll interval, default 2,000 ms. An event triggers an immediate poll. */
+  /** Inventory poll interval, default 2,000 ms. An event triggers a poll before that. */
   readonly intervalMs?: number;
   /** Minimum time for which a container counts as terminating after its stop signal. */
   readonly shutdownGraceMs?: number | undefined;
@@ -55,6 +57,7 @@ export interface DockerCollector extends Collector {
   /** Containers removed while the collector was running, so that a scale action can recreate them. */
   readonly removed: Pick<RemovedContainers, 'of' | 'missed'>;
   readonly lifecycles: ContainerLifecycles;
+  readonly inspections: ContainerInspections;
 }
 
 /** Timeout of background requests to an engine that answers at once. */
@@ -63,6 +66,10 @@ const snapshotTimeoutMs = 5_000;
 const configReadsPerPoll = 4;
 /** The engine walks a container's whole image to list what it has written. */
 const layerTimeoutMs = 30_000;
+/** Streams and rechecks get this share of the call budget. The rest is kept for the list and for what has changed. */
+const spareCallsRatio = 0.9;
+/** Containers are also inspected again in turn, for the changes that neither an event nor the list has shown. */
+const rechecks = { everyMs: 100, perPollMax: 20 };
 /** A read stops this long before the caller's timeout, so that its result still arrives in time. */
 const answerMarginMs = 100;
 
@@ -86,6 +93,8 @@ interface Watch {
 export function dockerCollector(options: DockerCollectorOptions): DockerCollector {
   const latency = new EngineLatency(options.clock);
   const docker = createLazyDockerClient(options.address, options.calls ?? null, latency);
+  const spare = options.calls ? shareOfCalls(options.calls, spareCallsRatio) : null;
+  const streaming = createLazyDockerClient(options.address, spare, latency);
   const reader = dockerClusterReader(docker, options.label, options.clock, options.store ?? null, {
     ...options,
     latency,
@@ -95,8 +104,8 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
   const emit = (batch: readonly Observation[]): void => {
     if (batch.length > 0) sink?.(batch);
   };
-  const stats = createContainerStatsStreams(docker, emit);
-  const logs = containerLogStreams(docker, options, emit, loadLogCursors(options));
+  const stats = createContainerStatsStreams(streaming, emit);
+  const logs = containerLogStreams(streaming, options, emit, loadLogCursors(options));
 
   return {
     name: 'docker',
@@ -104,6 +113,7 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
     lastAddressOf: reader.lastAddressOf,
     removed: reader.removed,
     lifecycles: reader.lifecycles,
+    inspections: reader.inspections,
     start(emitBatch, report) {
       sink = emitBatch;
       const ending = new AbortController();
@@ -118,7 +128,11 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
         report: (why) => sink && report(why),
         signal,
       };
-      const snapshots = startRepeatingTask(pollSchedule(options), () => pollOnce(watch));
+      const recheck = rechecker(reader.inspections, options.clock, spare);
+      const snapshots = startRepeatingTask({ ...pollSchedule(options), pauseMs: () => pollPauseMs(reader) }, () => {
+        recheck();
+        return pollOnce(watch);
+      });
       const scrapeWorkers = createWorkerScraper();
       const metrics = startRepeatingTask(pollSchedule(options), async () => {
         if (options.isStopped?.()) return;
@@ -135,6 +149,7 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       stopWatching = () => {
         ending.abort();
         endEvents();
+        reader.inspections.clear();
         for (const part of [snapshots, metrics, configs, layers, stats]) part.end();
         saveLogCursors(options, logs.end());
       };
@@ -177,6 +192,20 @@ function saveLogCursors({ store, clock }: DockerCollectorOptions, until: Contain
 
 const pollSchedule = ({ clock, timer, intervalMs = 2_000 }: DockerCollectorOptions) => ({ clock, timer, intervalMs });
 
+/** A poll lists all containers, so in a large cluster the events of a while share one: 1 ms for each container beyond 50. */
+const pollPauseMs = (reader: DockerClusterReader): number => Math.max(0, reader.containers().length - 50);
+
+/** Returns a function that expires as many of the oldest inspections as are due since its last call. */
+function rechecker(inspections: ContainerInspections, clock: Clock, calls: ApiCallBudget | null): () => void {
+  let lastAtMs = clock.nowMs();
+  return () => {
+    const count = Math.min(rechecks.perPollMax, Math.floor(Math.abs(clock.nowMs() - lastAtMs) / rechecks.everyMs));
+    if (count === 0 || (calls !== null && calls.used() + count > calls.perMinute)) return;
+    lastAtMs = clock.nowMs();
+    inspections.expireOldest(count);
+  };
+}
+
 /**
  * Reads one inventory snapshot and emits it. An unchanged snapshot is emitted too, so that the inventory does not go
  * stale.
@@ -215,6 +244,7 @@ const listLayers = ({ reader, signal }: Watch): Promise<void> =>
  * @returns true if the event concerns this cluster, so that the inventory may have changed
  */
 function handleEvent({ options, reader, emit }: Watch, event: DockerEvent): boolean {
+  reader.inspections.expire(eventContainerId(event));
   // Ignore events of Swarm tasks. Check the label, because a short-lived task may end before any snapshot lists it.
   if (swarmTaskLabel in (event.Actor.Attributes ?? {})) return false;
   reader.removed.recordEvent(event);
@@ -239,6 +269,7 @@ async function readFreshFacts(
   const signal = AbortSignal.timeout(Math.max(1, request.timeoutMs - answerMarginMs));
   const workloadIds = request.entities.flatMap(({ kind, id }) => (kind === 'workload' ? id : []));
   await reader.layers.listNow(reader.containers(), workloadIds, AbortSignal.timeout(Math.ceil(request.timeoutMs / 2)));
+  reader.inspections.expireEntities(request.entities);
   const seen = await reader.read(signal);
   if (!seen.ok) return { ok: false, code: 'DOCKER_UNREACHABLE', message: seen.why };
   const named = new Set(request.entities.filter(({ kind }) => kind === 'instance').map(({ id }) => id));

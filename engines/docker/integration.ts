@@ -124,10 +124,18 @@ export const dockerIntegration: Integration<typeof settings> = {
       scrapesWorkers: given.scrapeWorkers,
       shutdownGraceMs: given.shutdownGrace,
     });
-    const { lastAddressOf, removed, lifecycles } = collector;
+    const { lastAddressOf, removed, lifecycles, inspections } = collector;
     const readSetup = async (name: string, signal: AbortSignal) =>
       (await import('./container-setup.ts')).readContainerSetup(given.socketPath, name, signal);
-    const actuator = dockerActuator({ ...shared, lastAddressOf, removed, lifecycles, agentPaths, readSetup });
+    const actuator = dockerActuator({
+      ...shared,
+      lastAddressOf,
+      removed,
+      lifecycles,
+      inspections,
+      agentPaths,
+      readSetup,
+    });
     return { ok: true, collector, actuator };
   },
 };

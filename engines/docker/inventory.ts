@@ -3,7 +3,7 @@ import type { ContainerInspectInfo } from 'dockerode';
 import { oneAtATime } from '../../model/cluster/rollout-pace.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
 import type { ClusterNode, EntityIdentity, InventoryPart, Workload } from '../../model/inventory.ts';
-import { dockerErrorStatus } from './client.ts';
+import { nullIfNotFound } from './client.ts';
 import {
   type ContainerSettings,
   containerAddressOf,
@@ -16,11 +16,10 @@ import {
   homeostatContainerLabels,
   parseDockerTimeMs,
 } from './container.ts';
-import { learnContainerSecrets } from './container-secrets.ts';
+import type { ContainerInspections } from './container-inspections.ts';
 import type { ContainerHistory } from './history.ts';
 import { showsServiceSigns } from './one-shot.ts';
 import { dockerHostAddressesOf, toContainerProfile } from './profile.ts';
-import { isKeptAside, isTemporaryName } from './replace/interim-names.ts';
 import { dockerScaleRangeOf } from './scale-range.ts';
 import { containerAliases, containerEdges, type MountedHostsOf } from './services.ts';
 import { sourcesOfContainer } from './sources.ts';
@@ -48,11 +47,12 @@ export interface DockerSnapshot {
 export async function readDockerSnapshot(
   docker: Docker,
   clusterLabel: string,
+  inspections: ContainerInspections,
   signal: AbortSignal,
 ): Promise<DockerSnapshot> {
   const [info, containers, upSinceMs] = await Promise.all([
     docker.info(),
-    readContainers(docker, clusterLabel, signal),
+    inspections.read(docker, clusterLabel, signal),
     readStart(docker),
   ]);
   return { info: { ...toEngineInfo(info), upSinceMs, swarmRole: swarmRoleOf(info) }, containers };
@@ -65,37 +65,6 @@ export async function readDockerSnapshot(
 async function readStart(docker: Docker): Promise<number | null> {
   const network: { Created?: string } | null = await docker.getNetwork('bridge').inspect().catch(nullIfNotFound);
   return network?.Created === undefined ? null : parseDockerTimeMs(network.Created);
-}
-
-/**
- * All containers with the cluster's label (`key=value`), running or not, oldest first. Containers removed during the
- * read are omitted.
- */
-export async function readContainers(
-  docker: Docker,
-  clusterLabel: string,
-  signal: AbortSignal,
-): Promise<ContainerInspectInfo[]> {
-  const filters = { label: [clusterLabel] };
-  const inspectAll = async () => {
-    const listed = await docker.listContainers({ all: true, filters, abortSignal: signal });
-    return Promise.all(
-      listed.map(({ Id }) => docker.getContainer(Id).inspect({ abortSignal: signal }).catch(nullIfNotFound)),
-    );
-  };
-  const first = await inspectAll();
-  // A container that is gone may have a successor that the list lacked. Without it, a deploy would look like a removal.
-  const inspected = first.includes(null) ? await inspectAll() : first;
-  const containers = inspected
-    .filter((container) => container !== null)
-    .filter((one) => !isKeptAside(one) && !isTemporaryName(one.Name));
-  for (const container of containers) learnContainerSecrets(container);
-  return containers.sort((a, b) => Date.parse(a.Created) - Date.parse(b.Created) || (a.Name < b.Name ? -1 : 1));
-}
-
-export function nullIfNotFound(error: unknown): null {
-  if (dockerErrorStatus(error) === 404) return null;
-  throw error;
 }
 
 function toEngineInfo(info: {

@@ -12,7 +12,7 @@ import type { LazyDockerClient } from './client.ts';
 import { containerWorkloadIdOf, isAddedByAgent } from './container.ts';
 import { hasAllBindSources } from './mounted-configs.ts';
 import { changeKinds, hasNoContent } from './replace/copied-files.ts';
-import { hostsOf, isGuestOf } from './replace/peers.ts';
+import { withGuests } from './replace/peers.ts';
 import type { ContainerVersionHistory } from './versions.ts';
 
 const reportedMax = 3;
@@ -137,9 +137,4 @@ export async function listWrittenFiles(
     if (!(mayExamine && index < examinedMax && (await hasNoContent(handle, path, signal)))) files.push(path);
   }
   return files.map((path) => escapeForDisplay(withoutSecrets(path), 200));
-}
-
-function withGuests(hosts: Containers, all: Containers): ContainerInspectInfo[] {
-  const guests = all.filter((one) => hostsOf(one).length > 0 && hosts.some((host) => isGuestOf(one, host)));
-  return [...new Set([...hosts, ...guests])];
 }

@@ -2,6 +2,7 @@ import { constants } from 'node:os';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { IntegrationStateStore } from '../../agent/ports.ts';
 import type { RestartRisk } from '../../model/actions/restart-risk.ts';
+import { lazily, memoizeWeak } from '../../model/collections/memoize.ts';
 import type { Instance } from '../../model/inventory.ts';
 import { ComposeRevisions } from './compose-revisions.ts';
 import {
@@ -40,6 +41,10 @@ const composeStepMs = 15_000;
 
 /** A container that the agent has stopped to replace it counts as down after this time, as under an emergency stop. */
 const replacementMsMax = 120_000;
+
+const unstartedAmong = memoizeWeak((all: readonly ContainerInspectInfo[]) =>
+  all.filter(({ State }) => State.Status === 'created'),
+);
 
 type LifecycleState = Pick<Instance, 'state' | 'pending' | 'graceEndsAtMs'>;
 
@@ -92,8 +97,6 @@ export class ContainerLifecycles {
     for (const container of containers) {
       const address = containerAddressOf(container);
       if (address === null) continue;
-      for (const [id, { address: old, ...rest }] of this.#remembered)
-        if (old === address && id !== container.Id) this.#remembered.set(id, rest);
       const aliases = container.NetworkSettings.Networks[requiredContainerNetworkOf(container) ?? '']?.Aliases;
       this.#remembered.set(container.Id, {
         ...this.#remembered.get(container.Id),
@@ -101,6 +104,9 @@ export class ContainerLifecycles {
         ...(aliases && { aliases }),
       });
     }
+    const holders = new Map(containers.map((container) => [containerAddressOf(container), container.Id]));
+    for (const [id, { address, ...rest }] of this.#remembered)
+      if (address !== undefined && (holders.get(address) ?? id) !== id) this.#remembered.set(id, rest);
     const text = JSON.stringify([...this.#remembered]);
     if (text !== this.#written) this.#store?.write([...this.#remembered]);
     this.#written = text;
@@ -187,11 +193,11 @@ export class ContainerLifecycles {
     const { Id, Config, State } = container;
     if (State.Running || composeServiceOf(Config.Labels) === null) return null;
     const { project, service, dependsOn } = dockerComposeLabels;
-    const peers = all.filter((other) => other.Config.Labels[project] === Config.Labels[project]);
+    const isPeer = (other: ContainerInspectInfo) => other.Config.Labels[project] === Config.Labels[project];
     // Compose starts nothing until all the containers that it replaces have shut down.
-    const isBusy = peers.some((other) => this.graceEndsAtMs(other, nowMs) !== null);
+    const isBusy = lazily(() => all.some((other) => isPeer(other) && this.graceEndsAtMs(other, nowMs) !== null));
     const isWaiting = (other: ContainerInspectInfo) =>
-      other.State.Status === 'created' && (isBusy || composeWaitingStateOf(other, all, nowMs)?.state === 'starting');
+      isBusy() || composeWaitingStateOf(other, all, nowMs)?.state === 'starting';
     const signalAtMs = this.#stopSignalAtMs(container);
     // It stops a container, and those that depend on it, about when it creates the replacement.
     const needed = Config.Labels[dependsOn]?.split(',').map((entry) => entry.split(':')[0]) ?? [];
@@ -200,7 +206,8 @@ export class ContainerLifecycles {
       (signalAtMs !== null &&
         [Config.Labels[service], ...needed].includes(other.Config.Labels[service]) &&
         Math.abs(Date.parse(other.Created) - signalAtMs) < 2 * composeStepMs);
-    if (peers.some((other) => isOfSameRollout(other) && isWaiting(other))) this.#waitedAtMs.set(Id, nowMs);
+    if (unstartedAmong(all).some((other) => isPeer(other) && isOfSameRollout(other) && isWaiting(other)))
+      this.#waitedAtMs.set(Id, nowMs);
     const endsAtMs = Math.max(this.#waitedAtMs.get(Id) ?? 0, parseDockerTimeMs(State.FinishedAt) ?? 0) + composeStepMs;
     if (State.Status === 'created')
       return composeWaitingStateOf(container, all, nowMs) ?? (nowMs < endsAtMs ? { state: 'starting' } : null);
@@ -231,7 +238,8 @@ export class ContainerLifecycles {
 
   /** When the container's current or last run last received a stop signal. */
   #stopSignalAtMs({ Id, Config, State }: ContainerInspectInfo): number | null {
-    const signals = this.#remembered.get(Id)?.signals ?? {};
+    const signals = this.#remembered.get(Id)?.signals;
+    if (signals === undefined) return null;
     const { StopSignal = 'TERM' } = Config as { StopSignal?: string };
     const atMs = Math.max(...['TERM', 'INT', StopSignal].map((name) => signals[signalNumber(name)] ?? 0));
     return atMs > (parseDockerTimeMs(State.StartedAt) ?? Number.POSITIVE_INFINITY) ? atMs : null;

@@ -60,7 +60,7 @@ export function classifyContainerLifecycle(
   if (Config.Labels[dockerComposeLabels.oneOff] === 'True') return 'one-shot';
   const declared = Config.Labels[homeostatContainerLabels.lifecycle];
   if (declared === 'service' || declared === 'one-shot') return declared;
-  if (evidence.all.some((other) => awaitsCompletion(other, container))) return 'one-shot';
+  if (awaitingCompletion(evidence.all).some((other) => awaitsCompletion(other, container))) return 'one-shot';
   if (State.Status !== 'exited' || isService(container)) return 'service';
   const hasSigns = showsServiceSigns(container, evidence.all) || hasRunningReplica(container, evidence.all);
   if (State.ExitCode > ownExitCodeMax || State.OOMKilled || evidence.wasStopped) return hasSigns ? 'service' : 'unsure';
@@ -69,6 +69,16 @@ export function classifyContainerLifecycle(
 }
 
 const calledHostsOf = memoizeWeak((all: readonly ContainerSettings[]) => new Set(all.flatMap(hostsInSettings)));
+const awaitingCompletion = memoizeWeak((all: readonly ContainerInspectInfo[]) =>
+  all.filter(({ Config }) => Config.Labels[dockerComposeLabels.dependsOn]?.includes(completed)),
+);
+const runningWorkloadIds = memoizeWeak(
+  (all: readonly ContainerInspectInfo[]) =>
+    new Set(all.filter(({ State }) => State.Running).map(containerWorkloadIdOf)),
+);
+const containersByService = memoizeWeak((all: readonly ContainerInspectInfo[]) =>
+  Map.groupBy(all, ({ Config }) => composeServiceOf(Config.Labels)),
+);
 const containersByImage = memoizeWeak((all: readonly ContainerSettings[]) =>
   Map.groupBy(all, ({ Config }) => Config.Image),
 );
@@ -97,13 +107,12 @@ export function showsServiceSigns(container: ContainerSettings, all: readonly Co
 }
 
 const hasRunningReplica = (container: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): boolean =>
-  all.some((other) => other.State.Running && containerWorkloadIdOf(other) === containerWorkloadIdOf(container));
+  runningWorkloadIds(all).has(containerWorkloadIdOf(container));
 
 /** Workers may all exit with code 0 when their broker fails, as Celery's do. */
 function isReplicated({ Config }: ContainerInspectInfo, all: readonly ContainerInspectInfo[]): boolean {
   const service = composeServiceOf(Config.Labels);
-  const replicas = all.filter(({ Config: { Labels } }) => composeServiceOf(Labels) === service);
-  return service !== null && new Set(replicas.map(lastingNameOf)).size > 1;
+  return service !== null && new Set(containersByService(all).get(service)?.map(lastingNameOf)).size > 1;
 }
 
 function isService(container: ContainerInspectInfo): boolean {

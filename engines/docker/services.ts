@@ -1,5 +1,6 @@
 import type { EntityAlias } from '../../model/cluster/entity-alias.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { hostDigest, hostsInSetting } from '../shared/setting-hosts.ts';
 import {
   type ContainerSettings,
@@ -81,9 +82,10 @@ export function containerEdges(
   return distinct(edges);
 }
 
-export function hostsInSettings({ Config: { Env, Entrypoint, Cmd } }: ContainerSettings): string[] {
-  return [...(Env ?? []), [Entrypoint ?? [], Cmd ?? []].flat().join(' ')].flatMap(hostsInSetting);
-}
+export const hostsInSettings = memoizeWeak(
+  ({ Config: { Env, Entrypoint, Cmd } }: ContainerSettings): readonly string[] =>
+    [...(Env ?? []), [Entrypoint ?? [], Cmd ?? []].flat().join(' ')].flatMap(hostsInSetting),
+);
 
 const hostNamesOf = ({ Name, Config }: ContainerSettings, { Aliases, IPAddress }: Network): string[] =>
   [Name.slice(1), Config.Hostname, IPAddress, ...(Aliases ?? [])].filter(Boolean);

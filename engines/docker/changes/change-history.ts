@@ -62,6 +62,10 @@ type NewChange = Pick<RecordedDockerChange, 'kind' | 'workloadId' | 'atMs' | 'by
 
 const lengthOf = memoizeWeak((entry: RecordedDockerChange) => JSON.stringify(entry).length);
 
+const entriesByWorkload = memoizeWeak((entries: readonly RecordedDockerChange[]) =>
+  Map.groupBy(entries, ({ workloadId }) => workloadId),
+);
+
 /** Docker keeps no history of settings, so this one is made by comparing snapshots. */
 export class DockerChangeHistory {
   readonly mayRecreate: boolean;
@@ -354,10 +358,10 @@ export class DockerChangeHistory {
 
   /** A change is in effect while any container has its values, and taken back once all have the earlier ones. */
   #refresh(workloadId: string, own: readonly KeptContainer[], known: KnownWorkload, nowMs: number): void {
-    for (const { id, kind, edits, ended, ...entry } of this.#entries) {
+    for (const { id, kind, edits, ended, triedAtMs } of entriesByWorkload(this.#entries).get(workloadId) ?? []) {
       // An experiment's return brings a change back into effect, however late.
-      const isPast = ended && nowMs - Math.max(ended.atMs, entry.triedAtMs ?? 0) > cancelsWithinMs;
-      if (entry.workloadId !== workloadId || kind === 'file' || isPast) continue;
+      const isPast = ended && nowMs - Math.max(ended.atMs, triedAtMs ?? 0) > cancelsWithinMs;
+      if (kind === 'file' || isPast) continue;
       if (kind !== 'count' && own.length === 0) continue;
       const count = known.pending?.count ?? known.count;
       const isAt = (side: 'before' | 'after') =>

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { DockerActionCall } from '../action-call.ts';
+import { readContainers } from '../action-call.ts';
 import { containerWorkloadIdOf, lastingNameOf, writingActionOf } from '../container.ts';
-import { readContainers } from '../inventory.ts';
 import { patiently, startContainer } from './swap.ts';
 
 /** Longer than Compose waits for a container to stop, unless told otherwise. */
@@ -35,7 +35,7 @@ export async function finishCollidedDeploy(
   sinceMs: number,
 ): Promise<string | null> {
   const read = async () =>
-    (await readContainers(call.docker, call.label, patiently().abortSignal)).filter(
+    (await readContainers({ ...call, signal: patiently().abortSignal }, [{ kind: 'workload', id: workloadId }])).filter(
       (container) => containerWorkloadIdOf(container) === workloadId,
     );
   // Without an answer, the replacement's own result stands.

@@ -5,8 +5,8 @@ import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { secondMs } from '../../../model/time.ts';
 import { type DockerActionCall, hasTimeForContainer } from '../action-call.ts';
+import { nullIfNotFound } from '../client.ts';
 import { type ContainerSettings, containerInstanceIdOf, dockerComposeLabels } from '../container.ts';
-import { nullIfNotFound } from '../inventory.ts';
 import { type TarFile, tarFiles, tarTypes } from '../tar-files.ts';
 
 /*

@@ -1,9 +1,8 @@
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { DockerActionCall } from '../action-call.ts';
-import { dockerErrorMessage } from '../client.ts';
+import { dockerErrorMessage, nullIfNotFound } from '../client.ts';
 import { containerWorkloadIdOf, dockerComposeLabels, lastingNameOf } from '../container.ts';
-import { nullIfNotFound } from '../inventory.ts';
 import { listWrittenFiles } from '../layer-files.ts';
 import { keptImageRepository, keptName } from './interim-names.ts';
 

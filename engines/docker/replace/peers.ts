@@ -13,6 +13,15 @@ export const hostsOf = ({ HostConfig }: Namespaces): string[] =>
 export const isGuestOf = (guest: Namespaces, host: ContainerSettings): boolean =>
   hostsOf(guest).some((reference) => reference === host.Id || reference === lastingNameOf(host));
 
+/** The hosts, and the containers that have joined their namespaces. */
+export function withGuests<Container extends ContainerSettings>(
+  hosts: readonly Container[],
+  all: readonly Container[],
+): Container[] {
+  const references = new Set(hosts.flatMap((host) => [host.Id, lastingNameOf(host)]));
+  return [...new Set([...hosts, ...all.filter((one) => hostsOf(one).some((reference) => references.has(reference)))])];
+}
+
 export const volumeSourcesOf = ({ HostConfig }: ContainerSettings): string[] =>
   (HostConfig.VolumesFrom ?? []).map((entry: string) => entry.replace(/:.*/, ''));
 

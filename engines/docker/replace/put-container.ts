@@ -1,6 +1,6 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import { type DockerActionCall, sendDockerMutation } from '../action-call.ts';
-import { dockerErrorMessage, dockerErrorStatus } from '../client.ts';
+import { dockerErrorMessage, dockerErrorStatus, nullIfNotFound } from '../client.ts';
 import { createOptionsOf, extraNetworksOf, withoutUnsupportedSettings } from '../clone.ts';
 import {
   type ContainerSettings,
@@ -15,7 +15,6 @@ import {
   withLabels,
   writingActionOf,
 } from '../container.ts';
-import { nullIfNotFound } from '../inventory.ts';
 import { asWrittenAt, ownerIdOf, type TarFile, tarArchiveOf } from '../tar-files.ts';
 import { finishCollidedDeploy } from './collided-deploy.ts';
 import { isOfLifetime, missingBindSourceOf, readCopiedFiles, surveyOf } from './copied-files.ts';

@@ -1,9 +1,8 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { EngineActionResponse } from '../../../agent/ports.ts';
 import { partialActionResponse } from '../../../model/actions/action-answer.ts';
-import { type DockerActionCall, readMembers, resumableResponse } from '../action-call.ts';
+import { type DockerActionCall, readMembers, resumableResponse, targetWorkloadIdOf } from '../action-call.ts';
 import { containerInstanceIdOf, containerWorkloadIdOf } from '../container.ts';
-import { targetWorkloadIdOf } from './recovery.ts';
 import type { SwapResult } from './swap.ts';
 
 interface Recovered {

@@ -1,9 +1,10 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ActionCall, EngineActionResponse } from '../../../agent/ports.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
+import { readContainers, targetWorkloadIdOf } from '../action-call.ts';
 import { dockerErrorMessage, type LazyDockerClient } from '../client.ts';
 import { containerWorkloadIdOf, lastingNameOf, writingActionOf } from '../container.ts';
-import { readContainers } from '../inventory.ts';
+import type { ContainerInspections } from '../container-inspections.ts';
 import { interimRoleOf } from './interim-names.ts';
 import { patiently, recoverSwap, type Swap, type SwapResult, settleSwap, unfinishedSwapsIn } from './swap.ts';
 
@@ -12,12 +13,11 @@ const retryMs = 10 * secondMs;
 const resultKeptMs = 60 * minuteMs;
 
 /** A deleted workload is the resource `Workload/ID`. */
-export const targetWorkloadIdOf = ({ spec }: Pick<ActionCall, 'spec'>) => spec.target.id.replace(/^Workload\//, '');
-
 /** Completes the replacements that a dead agent or a failing engine has left, and keeps clear of those still running. */
 export class ReplacementRecovery {
   readonly #docker: LazyDockerClient;
   readonly #label: string;
+  readonly #inspections: ContainerInspections | undefined;
   /** The workloads that this process is writing to, by action. */
   readonly #working = new Map<string, string>();
   /** Workloads that were written to since the present sweep began to read. */
@@ -26,7 +26,8 @@ export class ReplacementRecovery {
   #sweeping: Promise<unknown> | null = null;
   #sweptAtMs = 0;
 
-  constructor(docker: LazyDockerClient, label: string) {
+  constructor(docker: LazyDockerClient, label: string, inspections?: ContainerInspections) {
+    this.#inspections = inspections;
     this.#docker = docker;
     this.#label = label;
   }
@@ -43,10 +44,13 @@ export class ReplacementRecovery {
     return this.#working.has(call.actionId);
   }
 
-  /** For what no action waits for. */
-  cleanUp(report: (problem: string) => void): void {
+  /**
+   * For what no action waits for.
+   * @param workloadIds those with an unfinished replacement, which are read afresh
+   */
+  cleanUp(workloadIds: Iterable<string>, report: (problem: string) => void): void {
     if (this.#sweeping || this.#working.size > 0 || Date.now() - this.#sweptAtMs < retryMs) return;
-    this.#sweep(null).catch((error) => report(dockerErrorMessage(error)));
+    this.#sweep(null, [...workloadIds]).catch((error) => report(dockerErrorMessage(error)));
   }
 
   /**
@@ -57,12 +61,12 @@ export class ReplacementRecovery {
   async settle(call: ActionCall, sinceMs: number): Promise<readonly SwapResult[]> {
     // The caller of the other sweep reports its failure.
     while (this.#sweeping) await Promise.allSettled([this.#sweeping]);
-    await this.#sweep(call);
+    await this.#sweep(call, [targetWorkloadIdOf(call)]);
     return this.#results.filter(({ workloadId, atMs }) => workloadId === targetWorkloadIdOf(call) && atMs >= sinceMs);
   }
 
-  #sweep(call: ActionCall | null): Promise<void> {
-    const sweeping = this.#recover(call).finally(() => {
+  #sweep(call: ActionCall | null, workloadIds: readonly string[]): Promise<void> {
+    const sweeping = this.#recover(call, workloadIds).finally(() => {
       this.#sweeping = null;
       this.#sweptAtMs = Date.now();
     });
@@ -70,10 +74,13 @@ export class ReplacementRecovery {
     return sweeping;
   }
 
-  async #recover(call: ActionCall | null): Promise<void> {
+  async #recover(call: ActionCall | null, workloadIds: readonly string[]): Promise<void> {
     this.#touched = new Set(this.#working.values());
     const docker = await this.#docker();
-    const all = await readContainers(docker, this.#label, patiently().abortSignal);
+    const all = await readContainers(
+      { docker, label: this.#label, signal: patiently().abortSignal, inspections: this.#inspections },
+      workloadIds.map((id) => ({ kind: 'workload', id })),
+    );
     const end = async (swap: Swap, how: typeof recoverSwap) => {
       const first = all.find((container) => lastingNameOf(container) === swap[0]?.name);
       const workloadId = first ? containerWorkloadIdOf(first) : '';

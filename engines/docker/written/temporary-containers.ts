@@ -4,9 +4,8 @@ import type { ContainerCreateOptions, ContainerInspectInfo } from 'dockerode';
 import { secondMs } from '../../../model/time.ts';
 import { idleCommand } from '../../shared/written/command-calls.ts';
 import { type DockerActionCall, sendDockerMutation } from '../action-call.ts';
-import { dockerErrorMessage, dockerErrorStatus, type LazyDockerClient } from '../client.ts';
+import { dockerErrorMessage, dockerErrorStatus, type LazyDockerClient, nullIfNotFound } from '../client.ts';
 import { homeostatContainerLabels } from '../container.ts';
-import { nullIfNotFound } from '../inventory.ts';
 import { temporaryName } from '../replace/interim-names.ts';
 import { patiently, startContainer } from '../replace/swap.ts';
 
