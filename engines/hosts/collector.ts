@@ -2,6 +2,7 @@ import type { IntegrationContext } from '../../agent/integration.ts';
 import type { Collector, FreshFactsRequest } from '../../agent/ports.ts';
 import type { Observation } from '../../model/observation.ts';
 import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
+import { sharingReads } from '../shared/shared-reads.ts';
 import type { HostsEngine } from './engine.ts';
 import { hostsSourceName } from './source.ts';
 
@@ -59,10 +60,12 @@ export function hostsCollector(
       for (const round of rounds.splice(0)) round.end();
       Object.assign(engine.sink, { emit: () => {}, report: () => {} });
     },
-    readFacts: (request, done) =>
-      void readFacts(request).then(
-        (observations) => done({ ok: true, observations }),
-        ({ message }) => done({ ok: false, code: 'ENGINE_UNREACHABLE', message }),
-      ),
+    readFacts: sharingReads(
+      (request, done) =>
+        void readFacts(request).then(
+          (observations) => done({ ok: true, observations }),
+          ({ message }) => done({ ok: false, code: 'ENGINE_UNREACHABLE', message }),
+        ),
+    ),
   };
 }

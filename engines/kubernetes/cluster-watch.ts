@@ -270,8 +270,8 @@ export class KubeClusterWatch {
   async readFacts({ entities, timeoutMs }: FreshFactsRequest): Promise<Observation> {
     const observedAtMs = this.#options.clock.nowMs();
     const namespaces = new Set(entities.flatMap(({ id }) => /^([a-z0-9-]+)\//.exec(id)?.[1] ?? []));
-    const nodes = entities.flatMap(({ kind, id }) => (kind === 'node' ? id : []));
-    await this.#cluster.reread([...namespaces], nodes, AbortSignal.timeout(timeoutMs));
+    const nodes = new Set(entities.flatMap(({ kind, id }) => (kind === 'node' ? id : [])));
+    await this.#cluster.reread([...namespaces], [...nodes], AbortSignal.timeout(timeoutMs));
     await this.#ensureAlive();
     return this.#snapshotOf(this.#buildInventory(observedAtMs), observedAtMs);
   }

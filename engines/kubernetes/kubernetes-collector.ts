@@ -4,6 +4,7 @@ import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
 import { EngineLatency } from '../shared/engine-latency.ts';
 import type { KubernetesApi } from '../shared/kube-api.ts';
 import { kubeDeadline, measuredKubeApi } from '../shared/kube-latency.ts';
+import { sharingReads } from '../shared/shared-reads.ts';
 import { KubeClusterWatch, type KubeClusterWatchOptions } from './cluster-watch.ts';
 import { namespacesToWatch } from './namespaces.ts';
 import type { Pod } from './objects.ts';
@@ -90,11 +91,11 @@ export function kubernetesCollector({
       rounds = [];
       watch = null;
     },
-    readFacts(request, done) {
+    readFacts: sharingReads((request, done) => {
       void (watch?.readFacts(request) ?? Promise.reject(new Error('the cluster has not been reached yet'))).then(
         (snapshot) => done({ ok: true, observations: [snapshot] }),
         ({ message }: Error) => done({ ok: false, code: 'KUBERNETES_UNREACHABLE', message }),
       );
-    },
+    }),
   };
 }

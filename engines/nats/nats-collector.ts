@@ -5,6 +5,7 @@ import type { ClusterEvent, Observation } from '../../model/observation.ts';
 import { startRepeatingTask } from '../../net/repeat.ts';
 import { callBudgetUsedUpMessage } from '../../net/rest-client.ts';
 import { coordinatorProcessFromUrl, MemberTracker } from '../shared/member-tracker.ts';
+import { sharingReads } from '../shared/shared-reads.ts';
 import { createNatsBrokerPoller, type NatsBrokerPollResult } from './brokers.ts';
 import type { NatsBrokerAddress } from './monitoring.ts';
 import { natsBrokerSamples, natsStreamSamples } from './samples.ts';
@@ -81,7 +82,7 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
     stop() {
       stopRounds();
     },
-    readFacts({ timeoutMs }, done) {
+    readFacts: sharingReads(({ timeoutMs }, done) => {
       const pollTimeoutMs = Math.max(1, Math.min(roundTimeoutMs, timeoutMs - answerMarginMs));
       void ask(AbortSignal.timeout(pollTimeoutMs)).then(async (round) => {
         const answer: FreshFactsResponse = isUnreachable(round)
@@ -89,7 +90,7 @@ export function natsCollector(options: NatsCollectorOptions): Collector {
           : { ok: true, observations: await observe(round) };
         done(answer);
       });
-    },
+    }),
   };
 }
 

@@ -18,6 +18,7 @@ import { RequestRejected } from '../../net/rest-client.ts';
 import { actionDeduplicator } from './action-deduplicator.ts';
 import { PollTimes } from './poll-times.ts';
 import { preflightOf } from './preflight.ts';
+import { sharingReads } from './shared-reads.ts';
 
 /**
  * An engine, such as Spark, that the agent polls for its state. Its processes are started and stopped by something
@@ -107,11 +108,13 @@ function polledCollector(source: string, engine: PolledEngine, { clock, timer }:
       );
     },
     stop: () => rounds?.end(),
-    readFacts: ({ timeoutMs }, done) =>
-      void observe(timeoutMs, true).then(
-        (observations) => done({ ok: true, observations }),
-        ({ message }) => done({ ok: false, code: 'ENGINE_UNREACHABLE', message }),
-      ),
+    readFacts: sharingReads(
+      ({ timeoutMs }, done) =>
+        void observe(timeoutMs, true).then(
+          (observations) => done({ ok: true, observations }),
+          ({ message }) => done({ ok: false, code: 'ENGINE_UNREACHABLE', message }),
+        ),
+    ),
   };
 }
 
