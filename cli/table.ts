@@ -1,8 +1,11 @@
-import Table from 'cli-table3';
 import { t, translated } from '../model/messages/language.ts';
+import { hanging, padToWidth } from '../views/plain-text.ts';
+import { stringWidth } from '../views/text-width.ts';
 import { type CliIo, usageError } from './io.ts';
 
 type Rows = readonly (readonly (string | number | null)[])[];
+
+const gapCells = 2;
 
 /**
  * Renders a borderless table with aligned columns, suitable for text tools.
@@ -10,32 +13,23 @@ type Rows = readonly (readonly (string | number | null)[])[];
  * @param widths column widths including trailing space; cells wrap at them
  */
 export function tableText(head: readonly string[], rows: Rows, widths: readonly number[] = []): string {
-  const none = '';
-  const table = new Table({
-    head: head.map(translated),
-    colWidths: [...widths],
-    wordWrap: widths.length > 0,
-    style: { head: [], border: [], 'padding-left': 0, 'padding-right': 2 },
-    chars: {
-      top: none,
-      'top-mid': none,
-      'top-left': none,
-      'top-right': none,
-      bottom: none,
-      'bottom-mid': none,
-      'bottom-left': none,
-      'bottom-right': none,
-      left: none,
-      'left-mid': none,
-      mid: none,
-      'mid-mid': none,
-      right: none,
-      'right-mid': none,
-      middle: none,
-    },
-  });
-  table.push(...rows.map((row) => row.map((cell) => (cell === null ? '-' : String(cell)))));
-  return table.toString().replace(/ +$/gm, '');
+  const wrap = (text: string, column: number) =>
+    text.split('\n').flatMap((line) => (column < widths.length ? hanging('', line, widths[column]! - gapCells) : line));
+  const cells = [...(head.length > 0 ? [head.map(translated)] : []), ...rows].map((row) =>
+    row.map((cell, column) => wrap(cell === null ? '-' : String(cell), column)),
+  );
+  const columnCells = [...widths];
+  for (const row of cells)
+    for (const [column, lines] of row.entries())
+      for (const line of lines) columnCells[column] = Math.max(columnCells[column] ?? 0, stringWidth(line) + gapCells);
+  const linesOf = (row: readonly string[][]) =>
+    Array.from({ length: Math.max(...row.map(({ length }) => length)) }, (_, n) =>
+      row
+        .map((lines, column) => padToWidth(lines[n] ?? '', columnCells[column]!))
+        .join('')
+        .trimEnd(),
+    );
+  return cells.flatMap(linesOf).join('\n');
 }
 
 /**
@@ -59,4 +53,4 @@ export function tableTextWithSelectedColumns(
   return tableText(pick(head), rows.map(pick));
 }
 
-export { padToWidth } from '../views/plain-text.ts';
+export { padToWidth };
