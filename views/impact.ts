@@ -39,8 +39,9 @@ export interface ImpactView {
 export function impactView(inventory: Inventory, entity: EntityRef, ...alsoStopped: EntityRef[]): ImpactView {
   const instances = [...new Set([entity, ...alsoStopped].flatMap((one) => instancesOfEntity(inventory, one)))];
   const stopped = new Set(instances.map((instance) => instance.id));
+  const replicas = Map.groupBy(inventory.instances, ({ workloadId }) => workloadId);
   const workloads = inventory.workloads
-    .map((workload) => workloadImpact(inventory, workload, stopped))
+    .map((workload) => workloadImpact(workload, replicas.get(workload.id) ?? [], stopped))
     .filter((impact) => impact.losesInstances > 0);
   const groups = inventory.replicaGroups
     .filter((group) => group.members.some((member) => stopped.has(member.instanceId)))
@@ -56,7 +57,8 @@ export function impactView(inventory: Inventory, entity: EntityRef, ...alsoStopp
   ];
   const own = new Set<string>([...dead, ...instances.map(({ id }) => entityKey({ kind: 'instance', id }))]);
   const dependents = transitiveDependents(inventory, dead).filter((key) => !own.has(key));
-  const weakened = transitiveDependents(inventory, weak).filter((key) => !own.has(key) && !dependents.includes(key));
+  const listed = own.union(new Set(dependents));
+  const weakened = transitiveDependents(inventory, weak).filter((key) => !listed.has(key));
   const ids = instances.map((instance) => instance.id);
   return renderForDisplay({ entity, instances: ids, workloads, replicaGroups: groups, dependents, weakened });
 }
@@ -99,8 +101,7 @@ export function instancesOfEntity(inventory: Inventory, entity: EntityRef): Inst
   });
 }
 
-function workloadImpact(inventory: Inventory, workload: Workload, stopped: ReadonlySet<string>): WorkloadImpact {
-  const own = inventory.instances.filter((instance) => instance.workloadId === workload.id);
+function workloadImpact(workload: Workload, own: readonly Instance[], stopped: ReadonlySet<string>): WorkloadImpact {
   const healthy = own.filter((instance) => instance.state === 'running' && instance.ready !== false);
   return {
     id: workload.id,
@@ -126,12 +127,13 @@ function groupImpact(group: ReplicaGroup, stopped: ReadonlySet<string>): Replica
  * Follows edges in reverse to find everything that runs on, depends on, produces to or consumes from one of `starts`.
  */
 function transitiveDependents(inventory: Inventory, starts: readonly string[]): string[] {
+  const incoming = Map.groupBy(inventory.edges, ({ to }): string => entityKey(to));
   const found = new Set<string>();
   const queue = [...starts];
   for (let key = queue.pop(); key !== undefined; key = queue.pop()) {
-    for (const edge of inventory.edges) {
+    for (const edge of incoming.get(key) ?? []) {
       const from = entityKey(edge.from);
-      if (entityKey(edge.to) !== key || found.has(from)) continue;
+      if (found.has(from)) continue;
       found.add(from);
       queue.push(from);
     }

@@ -20,6 +20,7 @@ import {
   lastDecision,
   remediationBlocksOfIncident,
 } from '../knowledge/blocks.ts';
+import { decisionsFor } from '../knowledge/cures.ts';
 import { isIncidentStillUnhealthy, isMutedOrSilenced } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
@@ -182,9 +183,9 @@ export function isUnhandled({ knowledge, monitor }: PagingRuleScope, incident: I
 /** Whether the model's latest steps wait for an approver, or are shown for a person to run because the agent may not. */
 function awaitsPersonForWritten(knowledge: Knowledge, incident: Incident): boolean {
   if (isOnlyPredicted(knowledge, incident)) return false;
-  const [{ decisions }, { id }] = [knowledge, incident];
+  const { id } = incident;
   // A proposal is among its incident's decisions only once it runs.
-  const last = [...decisions.values()].findLast(({ plan }) => plan.incidentId === id && isWrittenPlan(plan));
+  const last = decisionsFor(knowledge, id).findLast(({ plan }) => plan.incidentId === id && isWrittenPlan(plan));
   if (last === undefined) return false;
   return last.approval === null ? last.verdict?.effect === 'deny' : last.approval.state === 'requested';
 }

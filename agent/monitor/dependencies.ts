@@ -1,3 +1,4 @@
+import { edgesFrom } from '../../model/cluster/topology-edge.ts';
 import type { ReplicaGroup, ReplicaMember, Workload } from '../../model/inventory.ts';
 import type { InventoryIndex } from './inventory-index.ts';
 import { queuesReadBy, queuesWrittenBy, replicaGroupsOfQueue, type Topology } from './topology.ts';
@@ -53,7 +54,7 @@ export function replicaGroupsNeededBy(topology: Topology, workloadId: string): R
 
 /** The workloads that this workload is declared to depend on. */
 export function workloadsNeededBy({ inventory, workloads }: Topology, workloadId: string): Workload[] {
-  return inventory.edges.flatMap(({ kind, from, to }) =>
-    kind === 'depends-on' && from.kind === 'workload' && from.id === workloadId ? (workloads.get(to.id) ?? []) : [],
+  return edgesFrom(inventory.edges, { kind: 'workload', id: workloadId }).flatMap(({ kind, to }) =>
+    kind === 'depends-on' ? (workloads.get(to.id) ?? []) : [],
   );
 }

@@ -1,3 +1,4 @@
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type Inventory, onlyRuntimeManaged } from '../../model/inventory.ts';
 import { minuteMs } from '../../model/time.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
@@ -56,9 +57,6 @@ export class InstanceCountBaseline {
 }
 
 /** Sums the desired replicas. Skips pending workloads, because their instances really do not exist. */
-function desiredCount(workloads: Inventory['workloads']): number {
-  return onlyRuntimeManaged(workloads).reduce(
-    (sum, { desired, pending }) => sum + (pending === undefined ? desired : 0),
-    0,
-  );
-}
+const desiredCount = memoizeWeak((workloads: Inventory['workloads']): number =>
+  onlyRuntimeManaged(workloads).reduce((sum, { desired, pending }) => sum + (pending === undefined ? desired : 0), 0),
+);

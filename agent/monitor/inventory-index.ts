@@ -46,7 +46,8 @@ const indexList = memoizeWeak((items: readonly { readonly id: string }[]) => {
   return found;
 });
 
-function byId<Item extends { readonly id: string }>(items: readonly Item[]): ReadonlyMap<string, Item> {
+/** The items of a list by id; cached for each list. */
+export function byId<Item extends { readonly id: string }>(items: readonly Item[]): ReadonlyMap<string, Item> {
   return indexList(items) as Map<string, Item>;
 }
 

@@ -48,6 +48,10 @@ export const profiledIn = memoizeWeak(
   },
 );
 
+export const profiledByWorkload = memoizeWeak((part: InventoryPart) =>
+  Map.groupBy(profiledIn(part), ({ instance }) => instance.workloadId),
+);
+
 /**
  * Returns an instance's addresses, ports and programs. If its integration does not report them, only the address is
  * filled in.

@@ -168,7 +168,12 @@ export function isSameInventoryVersion(a: Inventory, b: Inventory): boolean {
   const same = <Key extends ListKey | 'edges'>(
     key: Key,
     project: (item: Inventory[Key][number]) => unknown = (item) => item,
-  ) => a[key] === b[key] || JSON.stringify(a[key].map(project)) === JSON.stringify(b[key].map(project));
+  ) => {
+    const [before, next] = [a[key], b[key]];
+    const isSameItem = (item: Inventory[Key][number], i: number) =>
+      item === next[i] || JSON.stringify(project(item)) === JSON.stringify(project(next[i]!));
+    return before === next || (before.length === next.length && before.every(isSameItem));
+  };
   return (
     same('sites') &&
     same('zones') &&

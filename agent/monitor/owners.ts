@@ -3,6 +3,7 @@ import { resourceScopesOf } from '../../model/changes/revertible-change.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { EntityIdentity, InventoryPart } from '../../model/inventory.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
+import { byId } from './inventory-index.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 
 /** The configured integrations, in order, and the last snapshot of each. */
@@ -48,8 +49,7 @@ function reports(parts: InventorySources['parts'], name: string, entity: EntityR
 
 /** Whether a snapshot lists an entity or something that belongs to it. */
 export function snapshotListsEntity(part: InventoryPart, entity: EntityRef): boolean {
-  const has = (list: readonly { readonly id: string }[] | undefined) =>
-    list?.some((item) => item.id === entity.id) ?? false;
+  const has = (list: readonly { readonly id: string }[] | undefined) => list !== undefined && byId(list).has(entity.id);
   switch (entity.kind) {
     case 'cluster':
       return true;

@@ -1,3 +1,4 @@
+import { edgesFrom } from '../../model/cluster/topology-edge.ts';
 import { type Instance, isInstanceReady, type Workload } from '../../model/inventory.ts';
 import type { Topology } from './topology.ts';
 
@@ -20,10 +21,9 @@ export function concurrentRestartsMax(replicas: readonly Instance[]): number {
 
 /** The workloads that a workload is declared to depend on, or whose address appears in its configuration. */
 export function dependenciesOf({ inventory, workloads }: Topology, workloadId: string): Workload[] {
-  return inventory.edges.flatMap(({ kind, from, to }) => {
-    const isOwn = from.kind === 'workload' && from.id === workloadId && to.kind === 'workload';
-    return isOwn && (kind === 'depends-on' || kind === 'connects-to') ? (workloads.get(to.id) ?? []) : [];
-  });
+  return edgesFrom(inventory.edges, { kind: 'workload', id: workloadId }).flatMap(({ kind, to }) =>
+    to.kind === 'workload' && (kind === 'depends-on' || kind === 'connects-to') ? (workloads.get(to.id) ?? []) : [],
+  );
 }
 
 export function readyReplicasOf({ instancesOfWorkload }: Topology, workloadId: string): Instance[] {

@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../model/entity.ts';
 import type { EngineQuerySubject } from '../integration.ts';
 import { sourceIdsOf, toSourceIds } from './aliases.ts';
+import { byId } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
 import { snapshotListsEntity } from './owners.ts';
 import { mapEntityRefId } from './rename.ts';
@@ -13,7 +14,7 @@ export function entityNamesBySource(
   const subjects = new Map<string, EngineQuerySubject>();
   for (const [source, { part }] of rawParts) {
     const own = mapEntityRefId(entity, toSourceIds(sourceIdsOf(aliases.get(source), [entity])));
-    const instance = own.kind === 'instance' ? part.instances?.find(({ id }) => id === own.id) : undefined;
+    const instance = own.kind === 'instance' ? byId(part.instances ?? []).get(own.id) : undefined;
     if (snapshotListsEntity(part, own)) subjects.set(source, { ...own, name: instance?.name ?? own.id });
   }
   return subjects;

@@ -1,4 +1,4 @@
-import type { EdgeKind } from '../../model/cluster/topology-edge.ts';
+import { type EdgeKind, edgesFrom, edgesTo } from '../../model/cluster/topology-edge.ts';
 import { memoizeWeak, memoizeWeakById } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import type { ClusterNode, Instance, Inventory, Queue, ReplicaGroup, Workload } from '../../model/inventory.ts';
@@ -36,7 +36,7 @@ function buildTopology(inventory: Inventory): Topology {
 }
 
 function workloadsByEdge(topology: Topology, kind: EdgeKind, queueId: string): Workload[] {
-  const linked = topology.inventory.edges.filter((edge) => edge.kind === kind && isRef(edge.to, 'queue', queueId));
+  const linked = edgesTo(topology.inventory.edges, { kind: 'queue', id: queueId }).filter((edge) => edge.kind === kind);
   const ids = new Set(linked.map(({ from }) => (from.kind === 'instance' ? workloadIdOf(topology, from.id) : from.id)));
   return [...ids].flatMap((id) => topology.workloads.get(id ?? '') ?? []);
 }
@@ -73,21 +73,27 @@ export function nodesIn({ inventory, nodesOfZone }: Topology, { kind, id }: Enti
   return zones.flatMap((zone) => nodesOfZone.get(zone.id) ?? []);
 }
 
-export const queuesReadBy = memoizeWeakById((topology: Topology, workloadId: string): readonly Queue[] => {
-  return topology.inventory.queues.filter((queue) => consumersOf(topology, queue.id).some((w) => w.id === workloadId));
-});
+/** Turns a function from a queue to its workloads into one from a workload to its queues. */
+function queuesByWorkload(workloadsOf: typeof consumersOf) {
+  const indexOf = memoizeWeak((topology: Topology) => {
+    const queues = new Map<string, Queue[]>();
+    for (const queue of topology.inventory.queues)
+      for (const { id } of workloadsOf(topology, queue.id)) queues.getOrInsert(id, []).push(queue);
+    return queues;
+  });
+  return (topology: Topology, workloadId: string): readonly Queue[] => indexOf(topology).get(workloadId) ?? [];
+}
 
-export const queuesWrittenBy = memoizeWeakById((topology: Topology, workloadId: string): readonly Queue[] => {
-  return topology.inventory.queues.filter((queue) => producersOf(topology, queue.id).some((w) => w.id === workloadId));
-});
+export const queuesReadBy = queuesByWorkload(consumersOf);
+export const queuesWrittenBy = queuesByWorkload(producersOf);
 
 /**
  * Returns the replica groups that store a queue. If no source reports them, uses the group with the queue's id, or else
  * the cluster's only group.
  */
 export const replicaGroupsOfQueue = memoizeWeakById((topology: Topology, queueId: string): readonly ReplicaGroup[] => {
-  const declared = topology.inventory.edges
-    .filter((edge) => edge.kind === 'depends-on' && isRef(edge.from, 'queue', queueId))
+  const declared = edgesFrom(topology.inventory.edges, { kind: 'queue', id: queueId })
+    .filter((edge) => edge.kind === 'depends-on')
     .flatMap((edge) => topology.groups.get(edge.to.id) ?? []);
   if (declared.length > 0) return declared;
   const named = topology.groups.get(queueId);
@@ -97,8 +103,4 @@ export const replicaGroupsOfQueue = memoizeWeakById((topology: Topology, queueId
 
 function workloadIdOf(topology: Topology, instanceId: string): string | null {
   return topology.instances.get(instanceId)?.workloadId ?? null;
-}
-
-function isRef(entity: EntityRef, kind: EntityRef['kind'], id: string): boolean {
-  return entity.kind === kind && entity.id === id;
 }

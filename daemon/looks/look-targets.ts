@@ -2,7 +2,8 @@ import { isIP } from 'node:net';
 import { calleesOf, namespaceOf } from '../../agent/analyze/services/service-graph.ts';
 import type { Integration } from '../../agent/integration.ts';
 import { instanceAtAddress } from '../../agent/monitor/instance-addresses.ts';
-import { profiledIn } from '../../agent/monitor/match-members.ts';
+import { byId } from '../../agent/monitor/inventory-index.ts';
+import { profiledByWorkload } from '../../agent/monitor/match-members.ts';
 import type { Monitor } from '../../agent/monitor/monitor.ts';
 import { topologyOf } from '../../agent/monitor/topology.ts';
 import type { Config } from '../../config/config.ts';
@@ -41,7 +42,8 @@ export function lookTargetsOf(
     if (container === undefined || monitor.inventory === null) return undefined;
     const { entry } = container;
     const part = monitor.parts.get(entry.name)?.part ?? {};
-    const own = profiledIn(part).find(({ instance }) => instance.id === id);
+    const replicas = profiledByWorkload(part).get(byId(part.instances ?? []).get(id)?.workloadId ?? '');
+    const own = replicas?.find(({ instance }) => instance.id === id);
     if (own?.instance.state !== 'running' || allowedLooks(entry).length === 0) return undefined;
     const topology = topologyOf(monitor.inventory);
     const workload = topology.workloads.get(own.instance.workloadId);
@@ -85,7 +87,9 @@ function workloadAt(
 
 function endpointOf(part: InventoryPart, id: string, profiles: readonly Profile[]): LookTarget['dependencies'][number] {
   const { profile } =
-    profiledIn(part).find(({ instance }) => instance.workloadId === id && instance.state === 'running') ?? {};
+    profiledByWorkload(part)
+      .get(id)
+      ?.find(({ instance }) => instance.state === 'running') ?? {};
   const service = part.aliases?.find(({ entity, name }) => entity.id === id && name.includes('/'))?.name;
   const hostName =
     service?.split('/').slice(-2).reverse().join('.') ??

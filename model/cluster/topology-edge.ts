@@ -1,3 +1,4 @@
+import { memoizeWeak } from '../collections/memoize.ts';
 import type { EntityRef } from '../entity.ts';
 
 /** `connects-to` is inferred from an address in a workload's configuration, or from metrics; `depends-on` is declared or traced. */
@@ -27,3 +28,15 @@ export interface TopologyEdge {
     readonly p95Ms: number;
   };
 }
+
+/** Returns a function that finds the edges with an entity at one end, in their order, through an index of each list. */
+function edgesAt(end: 'from' | 'to') {
+  const byId = memoizeWeak((edges: readonly TopologyEdge[]) => Map.groupBy(edges, (edge) => edge[end].id));
+  return (edges: readonly TopologyEdge[], { kind, id }: EntityRef): TopologyEdge[] =>
+    byId(edges)
+      .get(id)
+      ?.filter((edge) => edge[end].kind === kind) ?? [];
+}
+
+export const edgesFrom = edgesAt('from');
+export const edgesTo = edgesAt('to');

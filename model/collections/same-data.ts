@@ -22,14 +22,25 @@ export function isSameData(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Returns `next` with each unchanged field taken from `before`, or `before` itself if none has changed, so that caches
+ * Returns `next` with each unchanged field, and each unchanged item of a list, taken from `before`, or `before` itself if none has changed, so that caches
  * keyed by identity stay valid.
  */
 export function withUnchangedFields<Data extends object>(before: Data, next: Data): Data {
   const shared = { ...next };
-  for (const key in next) if (isSameData(before[key], next[key])) shared[key] = before[key];
+  for (const key in next) {
+    const [old, now] = [before[key], next[key]];
+    if (old === now) continue;
+    if (Array.isArray(old) && Array.isArray(now)) shared[key] = withUnchangedItems(old, now) as typeof now;
+    else if (isSameData(old, now)) shared[key] = old;
+  }
   const isSame = hasSameItems(Object.keys(before), Object.keys(shared));
   return isSame && hasSameItems(Object.values(before), Object.values(shared)) ? before : shared;
+}
+
+/** Returns `next` with each item taken from `before` if it is unchanged and in the same place, or `before` itself if all are. */
+function withUnchangedItems<Item>(before: readonly Item[], next: readonly Item[]): readonly Item[] {
+  const shared = next.map((item, i) => (isSameData(before[i], item) ? before[i]! : item));
+  return hasSameItems(before, shared) ? before : shared;
 }
 
 /** Whether two lists hold the very same values, in the same order. */

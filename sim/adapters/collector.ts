@@ -1,4 +1,6 @@
 import type { Collector, FreshFactsRequest, FreshFactsResponse } from '../../agent/ports.ts';
+import { withUnchangedFields } from '../../model/collections/same-data.ts';
+import type { InventoryPart } from '../../model/inventory.ts';
 import type { MetricSample, Observation } from '../../model/observation.ts';
 import type { RandomStream } from '../twin/kernel/random.ts';
 import type { SimEventOrLogLine, SimWorld } from '../world.ts';
@@ -37,6 +39,7 @@ class SimCollector implements Collector {
   readonly #reportsMetrics: boolean;
   #ends: (() => void)[] = [];
   #isRunning = false;
+  #part: InventoryPart = {};
 
   constructor(world: SimWorld, watcher: string, reportsMetrics: boolean) {
     this.#world = world;
@@ -96,18 +99,10 @@ class SimCollector implements Collector {
 
   #inventory(): Observation {
     const { state } = this.#world;
-    return {
-      kind: 'inventory',
-      source: this.name,
-      observedAtMs: this.#world.clock.nowMs(),
-      part: withSimNodeGroups(
-        withSimHostPackages(
-          withSimRetention(withSimEngineInventory(readSimInventory(state), state.engine), state),
-          state,
-        ),
-        state,
-      ),
-    };
+    const withEngine = withSimRetention(withSimEngineInventory(readSimInventory(state), state.engine), state);
+    // Hundreds of snapshots may wait for the agent's next step, so they share what is unchanged.
+    this.#part = withUnchangedFields(this.#part, withSimNodeGroups(withSimHostPackages(withEngine, state), state));
+    return { kind: 'inventory', source: this.name, observedAtMs: this.#world.clock.nowMs(), part: this.#part };
   }
 
   /** Simulates the network: drops, delays or duplicates some samples. */

@@ -1,4 +1,5 @@
 import type { ActionSpec } from '../../model/actions.ts';
+import { edgesFrom } from '../../model/cluster/topology-edge.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { median } from '../../model/statistics.ts';
@@ -8,14 +9,8 @@ import { measuredValues, type TwinMetricHistory } from './history.ts';
 export function callPathOf({ edges }: Inventory, workloadId: string): string[] {
   const path = new Set([workloadId]);
   for (const id of path)
-    for (const { kind, from, to, exportsMetrics } of edges)
-      if (
-        (kind === 'depends-on' || kind === 'connects-to') &&
-        !exportsMetrics &&
-        from.kind === 'workload' &&
-        from.id === id &&
-        to.kind === 'workload'
-      )
+    for (const { kind, to, exportsMetrics } of edgesFrom(edges, { kind: 'workload', id }))
+      if ((kind === 'depends-on' || kind === 'connects-to') && !exportsMetrics && to.kind === 'workload')
         path.add(to.id);
   return [...path];
 }

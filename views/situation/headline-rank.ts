@@ -1,6 +1,7 @@
 import { twinResolutionMs } from '../../agent/guard/rehearsed.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
+import { edgesFrom } from '../../model/cluster/topology-edge.ts';
 import { isSameEntity } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import { minuteMs } from '../../model/time.ts';
@@ -20,9 +21,8 @@ export function headlineRank(sources: SituationSources, decision?: Decision, hea
   const signals = incident ? raisedSignalsOf(sources, incident) : [];
   const addresses =
     signals.some((signal) => explainsMissOf(headline.entity, signal)) ||
-    sources.inventory?.edges.some(
-      ({ kind, from, to }) =>
-        kind === 'consumes-from' && isSameEntity(from, plan.cause.entity) && isSameEntity(to, headline.entity),
+    edgesFrom(sources.inventory?.edges ?? [], plan.cause.entity).some(
+      ({ kind, to }) => kind === 'consumes-from' && isSameEntity(to, headline.entity),
     );
   if (addresses) return sparedMsOf(plan) > 0 ? ranks.shownToHelp : ranks.addressesIt;
   // The twin sums the loss over all SLOs, so it cannot tell several apart.

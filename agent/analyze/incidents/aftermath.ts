@@ -1,6 +1,7 @@
 import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Diagnosis } from '../../../model/incident.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { byId } from '../../monitor/inventory-index.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { lastSampleAtMs, seriesOfEntity } from '../../monitor/series-store.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
@@ -97,7 +98,7 @@ const lateMs = 30_000;
 /** Whether an instance was lost with its node: it has neither sent a sample nor started since the node went down. */
 function endedWithNode({ entity }: Signal, { signals }: TrackedIncident, { monitor, nowMs }: Scope): boolean {
   const { inventory, events, series } = monitor;
-  const nodeId = inventory?.instances.find(({ id }) => entity.kind === 'instance' && id === entity.id)?.nodeId;
+  const nodeId = entity.kind === 'instance' ? byId(inventory?.instances ?? []).get(entity.id)?.nodeId : undefined;
   const down = signals.get(`node-down:node/${nodeId}`);
   // Ignore an outage dated in the future, as happens after the clock is set back.
   if (down === undefined || down.sinceMs > nowMs) return false;

@@ -1,5 +1,6 @@
+import { edgesFrom, edgesTo } from '../../../model/cluster/topology-edge.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
-import { type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
+import { type EntityRef, entityKey } from '../../../model/entity.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
@@ -313,9 +314,8 @@ function groupOfConsumerJob(
   groups: IteratorObject<SignalGroup>,
   { inventory }: Topology,
 ): SignalGroup | null {
-  const consumerEdges = inventory.edges.filter(
-    ({ from, to }) => from.kind === 'job' && to.kind === entity.kind && to.id === entity.id,
-  );
+  const consumerEdges = edgesTo(inventory.edges, entity).filter(({ from }) => from.kind === 'job');
+  if (consumerEdges.length === 0) return null;
   const isConsumerSignal = (signal: Signal) =>
     consumerEdges.some(({ from }) => entityKey(from) === entityKey(signal.entity));
   return groups.find(({ signals }) => signals.some(isConsumerSignal)) ?? null;
@@ -343,9 +343,7 @@ function upstreamOf(entity: EntityRef, topology: Topology): ReadonlySet<string> 
     return new Set([...brokers, ...clients.map((client) => client.id)]);
   }
   if (kind !== 'job') return new Set(['node', 'zone', 'site'].includes(kind) ? [] : instanceIdsIn(entity, topology));
-  const dependencies = topology.inventory.edges.flatMap(({ from, to }) =>
-    isSameEntity(from, entity) && to.kind !== 'job' ? to : [],
-  );
+  const dependencies = edgesFrom(topology.inventory.edges, entity).flatMap(({ to }) => (to.kind === 'job' ? [] : to));
   const workers: EntityRef = { kind: 'workload', id: topology.jobs.get(id)?.workloadId ?? '' };
   return new Set([workers, ...dependencies].flatMap((needed) => [...upstreamOf(needed, topology)]));
 }

@@ -2,6 +2,7 @@ import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { harmLastsMs, isDoubt, type Signal } from '../../../model/signal.ts';
 import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
+import { slisNear } from '../../monitor/slis/sli-index.ts';
 import { hasNoReadyReplica, queuesReadBy } from '../../monitor/topology.ts';
 import { type ServiceScope, serviceDetectorName } from '../services/readings.ts';
 import {
@@ -169,8 +170,7 @@ function isNeeded(scope: ServiceScope, id: string): boolean {
  */
 export function slisCovering({ monitor, topology }: ServiceScope, id: string): Sli[] {
   const waiting = withAllCallers(topology, [id]);
-  return monitor.work
-    .list()
+  return slisNear(monitor.work, waiting)
     .filter(canConfirm)
     .filter(({ workloadId }) => [workloadId, ...sendersOf(topology, workloadId)].some((served) => waiting.has(served)));
 }

@@ -132,7 +132,7 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
     if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
     over.push(...absorbGroup(registry, one, group, held.slice(1), input.nowMs));
-    one.incident = refreshIncident(one, group, { topology, groups, ...input });
+    one.incident = refreshIncident(one, group, { topology, groups, scope, signals: input.signals });
   }
   over.push(...correlateDoubts(registry, scope, unaccepted, input.excused, number));
   over.push(...resolveRecoveredIncidents(registry, { ...input, isAccepted }));
@@ -284,10 +284,14 @@ function refreshIncident(
     topology,
     groups,
     signals,
-    monitor,
-    nowMs,
-  }: IncidentInput & { readonly topology: Topology; readonly groups: readonly SignalGroup[] },
+    scope,
+  }: Pick<IncidentInput, 'signals'> & {
+    readonly topology: Topology;
+    readonly groups: readonly SignalGroup[];
+    readonly scope: ServiceScope;
+  },
 ): Incident {
+  const { nowMs } = scope;
   const old = withoutPendingRecovery(one.incident, nowMs);
   one.quietSinceMs = null;
   const signalIds = [...new Set([...old.signalIds, ...one.signals.keys()])].sort();
@@ -295,8 +299,7 @@ function refreshIncident(
   // An incident's severity can rise with its signals, but never drops while it is open.
   const cappedSeverity = Math.max(highestAllowedSeverityOf(old, group), incidentSeverityOf(impact));
   const signalSeverity = Math.min(old.signalSeverity ?? old.severity, cappedSeverity) as Incident['severity'];
-  const observed = topologyOf(monitor.observedInventory ?? topology.inventory);
-  const losesWork = !isHighSeverity(old) && isOutageOfWork({ monitor, topology: observed, nowMs }, group.signals);
+  const losesWork = !isHighSeverity(old) && isOutageOfWork(scope, group.signals);
   const severity = Math.min(old.severity, signalSeverity, losesWork ? 2 : 4) as Incident['severity'];
   const { entity, title } = subjectOf(one, group, groups);
   const same =

@@ -1,3 +1,4 @@
+import { edgesFrom } from '../../../model/cluster/topology-edge.ts';
 import type { Instance, Workload } from '../../../model/inventory.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
@@ -64,6 +65,7 @@ export function quorumsLostThrough(fault: readonly Signal[], raised: readonly Si
       ({ kind, entity, trust }) => entity.kind === 'instance' && signalTraits[kind].instance && trust !== 'pushed',
     )
     .flatMap(({ entity }) => topology.groupsOfInstance.get(entity.id) ?? []);
+  if (groups.length === 0) return [];
   return raised.filter(
     ({ kind, severity, entity }) =>
       kind === 'quorum-at-risk' && severity === 'critical' && groups.some(({ id }) => id === entity.id),
@@ -75,8 +77,8 @@ export function quorumAwaitedBy(instanceId: string, raised: readonly Signal[], t
   const instance = topology.instances.get(instanceId);
   const lost = raised.filter(({ kind, severity }) => kind === 'quorum-at-risk' && severity === 'critical');
   if (lost.length === 0 || instance?.ready !== true) return undefined;
-  const groups = topology.inventory.edges
-    .filter(({ from, to }) => from.kind === 'workload' && from.id === instance.workloadId && to.kind === 'queue')
+  const groups = edgesFrom(topology.inventory.edges, { kind: 'workload', id: instance.workloadId })
+    .filter(({ to }) => to.kind === 'queue')
     .flatMap(({ to }) => replicaGroupsOfQueue(topology, to.id));
   return lost.find(({ entity }) => groups.some(({ id }) => id === entity.id));
 }

@@ -6,6 +6,7 @@ import { watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
 import { findSeries, type SeriesId, seriesOfEntity } from '../../monitor/series-store.ts';
 import { maxSampleGapMs, peekSeriesWindow } from '../../monitor/series-window.ts';
+import { slisOfWorkload } from '../../monitor/slis/sli-index.ts';
 import type { WorkQuery } from '../../monitor/slis/work-history.ts';
 import type { AnalysisContext } from '../signals/finding.ts';
 import { taskQueuesOf, workloadRef } from './service-graph.ts';
@@ -79,7 +80,7 @@ const or = (value: number, fallback: number) => (Number.isNaN(value) ? fallback 
 
 /** The jobs per second that a workload's own counter shows in some time; NaN without one. */
 function countedJobsPerS({ monitor: { work } }: ServiceScope, workloadId: string, { fromMs, toMs }: WorkQuery): number {
-  const sli = work.list().find((sli) => sli.workloadId === workloadId && sli.unit === 'jobs' && sli.isTrusted);
+  const sli = slisOfWorkload(work, workloadId).find((sli) => sli.unit === 'jobs' && sli.isTrusted);
   const steps = sli ? work.steps(sli.id, toMs).filter((step) => step.toMs > fromMs) : [];
   return (secondMs * totalWork(sumWork(steps))) / ((steps.at(-1)?.toMs ?? 0) - (steps[0]?.fromMs ?? 0));
 }

@@ -1,9 +1,9 @@
 import type { TopologyEdge } from '../../../model/cluster/topology-edge.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
-import type { Queue, Workload } from '../../../model/inventory.ts';
+import type { Workload } from '../../../model/inventory.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
-import { consumersOf, type Topology } from '../../monitor/topology.ts';
+import { consumersOf, queuesReadBy, type Topology } from '../../monitor/topology.ts';
 
 export const workloadRef = (id: string): EntityRef => ({ kind: 'workload', id });
 
@@ -116,15 +116,10 @@ export function isTaskQueue({ queues }: Topology, { kind, id }: EntityRef): bool
   return kind === 'queue' && queues.get(id)?.kind === 'task-queue';
 }
 
-const taskQueuesByConsumer = memoizeWeak((topology: Topology) => {
-  const queues = new Map<string, Queue[]>();
-  for (const queue of topology.inventory.queues.filter(({ kind }) => kind === 'task-queue'))
-    for (const { id } of consumersOf(topology, queue.id)) queues.set(id, [...(queues.get(id) ?? []), queue]);
-  return queues;
-});
-
 export function taskQueuesOf(topology: Topology, workloadId: string): EntityRef[] {
-  return (taskQueuesByConsumer(topology).get(workloadId) ?? []).map(({ id }) => ({ kind: 'queue', id }));
+  return queuesReadBy(topology, workloadId).flatMap(({ kind, id }) =>
+    kind === 'task-queue' ? { kind: 'queue', id } : [],
+  );
 }
 
 /** The workloads that answer for an entity: itself, its owner, or a task queue's consumers. */

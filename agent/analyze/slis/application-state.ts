@@ -1,6 +1,8 @@
 import { type Sli, type SliState, totalWork } from '../../../model/telemetry/sli.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
+import { slisNear } from '../../monitor/slis/sli-index.ts';
+import { producersOf } from '../../monitor/topology.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { sendersOf, servicesBehind, taskQueuesOf, withAllCallers } from '../services/service-graph.ts';
 import { rateSliOf } from './rate-slis.ts';
@@ -11,7 +13,9 @@ import { uncountedQueuesOf } from './waiting-work.ts';
 export function slisServedBy(scope: ServiceScope, workloadIds: readonly string[]): Sli[] {
   const { monitor, topology } = scope;
   const served = withAllCallers(topology, workloadIds);
-  return monitor.work.list().filter(({ workloadId, isCommand, application }) => {
+  const queues = [...served].flatMap((id) => taskQueuesOf(topology, id));
+  const producerIds = queues.flatMap((queue) => producersOf(topology, queue.id).map(({ id }) => id));
+  return slisNear(monitor.work, [...served, ...producerIds]).filter(({ workloadId, isCommand, application }) => {
     if (isCommand) return workloadIds.some((id) => applicationOf(monitor, id) === application);
     const consumers = uncountedQueuesOf(scope, workloadId).flatMap((queue) => servicesBehind(topology, queue));
     return [workloadId, ...sendersOf(topology, workloadId), ...consumers].some((id) => served.has(id));

@@ -5,20 +5,25 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { badRatioOf, countsOwnWork, probeNameOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
+import { slisOfWorkload } from '../../monitor/slis/sli-index.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { hasLasted } from '../services/symptoms.ts';
 import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from './read-sli.ts';
 
 /** The SLIs of the applications that these workloads belong to. Not every path of work is known. */
-export function slisBeside({ monitor }: Pick<ServiceScope, 'monitor'>, workloadIds: readonly string[]): Sli[] {
+export function slisBeside(
+  { monitor }: Pick<ServiceScope, 'monitor'>,
+  workloadIds: readonly string[],
+  among = monitor.work.list(),
+): Sli[] {
   const applications = new Set(workloadIds.map((id) => applicationOf(monitor, id)));
-  return monitor.work.list().filter(({ application }) => applications.has(application));
+  return among.filter(({ application }) => applications.has(application));
 }
 
 /** A command probe is not among them, because it is only sent from its workload. */
 export const trustedSlisOf = ({ monitor }: Pick<ServiceScope, 'monitor'>, workloadId: string): Sli[] =>
-  monitor.work.list().filter((sli) => countsOwnWork(sli) && sli.workloadId === workloadId);
+  slisOfWorkload(monitor.work, workloadId).filter(countsOwnWork);
 
 /** Work fails or does not end, as opposed to ending late. */
 export const isWorkLost = ({ reason }: SliReading): boolean => reason === 'failing' || reason === 'stalled';
@@ -76,8 +81,6 @@ export const raisesSignal = ({ isTrusted, route }: Sli): boolean => isTrusted ||
 
 /** The SLI behind a signal of bad work, as it reads now. */
 export function readSliOfSignal(scope: ServiceScope, { entity, metric, sinceMs }: Signal): SliReading | undefined {
-  const sli = scope.monitor.work
-    .list()
-    .find((one) => raisesSignal(one) && one.workloadId === entity.id && one.name === metric);
+  const sli = slisOfWorkload(scope.monitor.work, entity.id).find((one) => raisesSignal(one) && one.name === metric);
   return sli && readSli(scope, sli, { onsetMs: sinceMs });
 }

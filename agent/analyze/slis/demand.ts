@@ -3,6 +3,7 @@ import { steadyMsMin } from '../../../model/outcome.ts';
 import { sumWork } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
+import { slisOfWorkload } from '../../monitor/slis/sli-index.ts';
 import { type StoppedOutput, stoppedRatio, trendOf } from '../activity/stops.ts';
 import {
   clientsOf,
@@ -73,9 +74,8 @@ const arrivalWords = /_(requests?|connects|connections|received|accepted)(_|$)/i
  */
 function arrivalsOf(scope: ServiceScope, workloadId: string, beforeMs: number) {
   const { monitor, nowMs } = scope;
-  const ofSlis = monitor.work
-    .list()
-    .filter((sli) => sli.workloadId === workloadId && sli.isTrusted && sli.source === 'metric')
+  const ofSlis = slisOfWorkload(monitor.work, workloadId)
+    .filter((sli) => sli.isTrusted && sli.source === 'metric')
     .map(({ id }) => {
       const recent = monitor.work.periods(id, { fromMs: Math.max(beforeMs, nowMs - minuteMs), toMs: nowMs });
       const overMs = (recent.at(-1)?.toMs ?? 0) - (recent[0]?.fromMs ?? 0);
@@ -114,7 +114,7 @@ export function isWorkDue(scope: ServiceScope, workloadId: string, sinceMs: numb
     meters: counted ? [counted] : [],
     outages: activity.of(workloadId)?.outages ?? [],
   };
-  const doesJobs = work.list().some((sli) => sli.workloadId === workloadId && sli.unit === 'jobs');
+  const doesJobs = slisOfWorkload(work, workloadId).some((sli) => sli.unit === 'jobs');
   const { state, isFromText } = demandFor(scope, workloadId, output, doesJobs ? 'progress' : 'read');
   return state === 'continues' && !isFromText;
 }
@@ -205,7 +205,7 @@ function demandAtEntry(scope: ServiceScope, witnessId: string, output: StoppedOu
   const { monitor, topology } = scope;
   const takesJobs =
     taskQueuesOf(topology, witnessId).length > 0 ||
-    monitor.work.list().some((sli) => sli.workloadId === witnessId && sli.unit === 'jobs');
+    slisOfWorkload(monitor.work, witnessId).some((sli) => sli.unit === 'jobs');
   const arrivals =
     takesJobs && !answersRequests(scope, witnessId) ? undefined : arrivalsOf(scope, witnessId, output.sinceMs);
   const inLines = demandInLines(scope, witnessId, output, 'request');

@@ -43,7 +43,7 @@ export function ingestWork(
     ...(measure.draft && { draft: measure.draft }),
     ...(measure.warning && { warning: measure.warning }),
   };
-  if (!showsSuccess && !monitor.work.list().some(({ id }) => id === sli.id)) return true;
+  if (!showsSuccess && !monitor.work.has(sli.id)) return true;
   const period = usersWorkOf(monitor, sli, { fromMs, toMs, good, bad, ...instance }, observation.rejected);
   if (sli.isTrusted && (sli.source === 'metric' || isLogSli(sli)))
     monitor.activity.addCountedWork(workloadId, toMs, good + bad);

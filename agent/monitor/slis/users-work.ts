@@ -3,6 +3,7 @@ import { minuteMs } from '../../../model/time.ts';
 import { resultsOfSli } from '../command-results.ts';
 import type { Monitor } from '../monitor.ts';
 import { applicationOf } from './applications.ts';
+import { slisNear } from './sli-index.ts';
 import type { WorkPeriod } from './work-history.ts';
 
 /** A route that a change has removed is missed within this time. */
@@ -24,9 +25,8 @@ function withoutProbes(monitor: Monitor, sli: Sli, period: WorkPeriod): WorkPeri
   if (sliSettings.probed.length + commands.size === 0 || sli.source !== 'metric') return period;
   const { fromMs, toMs, instanceId, good } = period;
   // A first count, such as the one of `doctor`, is of the time before the probes.
-  if (!work.list().some(({ id }) => id === sli.id)) return period;
-  const probes = work
-    .list()
+  if (!work.has(sli.id)) return period;
+  const probes = slisNear(work, [sli.workloadId])
     .filter((probe) => isCountedBy(monitor, probe, sli))
     .flatMap(({ id, isCommand }) =>
       work.periods(id, { fromMs: fromMs - minuteMs, toMs }).map((run) => ({ ...run, isCommand })),

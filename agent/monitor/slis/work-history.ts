@@ -90,6 +90,10 @@ export class WorkHistory {
     return isCovered(this.#byId.get(sliId)?.covered.get(reporter) ?? [], period);
   }
 
+  has(sliId: string): boolean {
+    return this.#byId.has(sliId);
+  }
+
   /** The same array until an SLI comes, goes or changes. */
   list(): readonly Sli[] {
     this.#list ??= [...this.#byId.values()].map(({ sli }) => sli);
