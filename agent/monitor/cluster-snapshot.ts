@@ -1,12 +1,16 @@
+import type { EntityRef } from '../../model/entity.ts';
 import { type Inventory, onlyRuntimeManaged } from '../../model/inventory.ts';
 import type { ClusterSnapshot, EngineTiming, SnapshotSeries } from '../../model/simulation/cluster-snapshot.ts';
 import { type SnapshotChange, snapshotMetricOf } from '../../model/simulation/cluster-snapshot.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { requestMetrics } from '../../model/telemetry/slo.ts';
-import { isInInventory } from './inventory-index.ts';
+import { allEntities } from './find-entities.ts';
+import { byId, isInInventory } from './inventory-index.ts';
 import type { Monitor } from './monitor.ts';
-import { allSeries } from './series-store.ts';
+import { partAround } from './part-around.ts';
+import { allSeries, seriesLabelsOf, seriesOfEntity } from './series-store.ts';
 import { readSeriesWindow } from './series-window.ts';
+import { topologyOf } from './topology.ts';
 
 const stepMs = 10_000;
 /**
@@ -39,14 +43,32 @@ const metricsInOrder: readonly string[] = [
   'network.errors',
 ];
 
+/** A larger cluster is rehearsed in parts, since the cost of each plan would otherwise grow with the cluster. */
+export const wholeClusterInstancesMax = 500;
+
 /**
  * Copies the inventory and recent series out of the monitor, so that a twin can run elsewhere. Null before the first
  * inventory.
+ * @param subjects what the plans are about. Of a large cluster, only the part around them is copied.
  */
-export function takeClusterSnapshot(monitor: Monitor, slos: readonly Slo[], nowMs: number): ClusterSnapshot | null {
-  const { inventory } = monitor;
-  if (inventory === null) return null;
-  const all = allSeries(monitor.series).filter(({ entity }) => isInInventory(entity, inventory));
+export function takeClusterSnapshot(
+  monitor: Monitor,
+  allSlos: readonly Slo[],
+  nowMs: number,
+  subjects?: readonly EntityRef[],
+): ClusterSnapshot | null {
+  const { inventory: whole } = monitor;
+  if (whole === null) return null;
+  const part =
+    subjects && whole.instances.length > wholeClusterInstancesMax ? partAround(topologyOf(whole), subjects) : whole;
+  const isPart = part.workloads.length < whole.workloads.length;
+  const inventory = isPart ? part : whole;
+  const slos = allSlos.filter(({ entity }) => !isPart || isInInventory(entity, inventory));
+  const all = isPart
+    ? allEntities(inventory)
+        .flatMap((entity) => seriesOfEntity(monitor.series, entity))
+        .map((id) => ({ id, ...seriesLabelsOf(monitor.series, id) }))
+    : allSeries(monitor.series).filter(({ entity }) => isInInventory(entity, inventory));
   const selected = metricsInOrder.flatMap((metric) => all.filter((one) => one.metric === metric));
   const series = selected.slice(0, seriesMax).map((one) => resample(monitor, one, nowMs));
   return {
@@ -54,11 +76,12 @@ export function takeClusterSnapshot(monitor: Monitor, slos: readonly Slo[], nowM
     stepMs,
     steps,
     inventory: withoutOwnedMembers(inventory),
-    shapes: shapesOf(monitor),
+    shapes: shapesOf(monitor, inventory),
     slos,
     series: [...series, ...slos.flatMap((slo) => errorRatiosOf(monitor, slo, nowMs))],
     changes: changesOf(monitor, nowMs),
     leftOut: selected.length - series.length,
+    ...(isPart && { workloadsLeftOut: whole.workloads.length - part.workloads.length }),
   };
 }
 
@@ -72,11 +95,12 @@ function withoutOwnedMembers(inventory: Inventory): Inventory {
   return { ...inventory, instances, workloads: onlyRuntimeManaged(inventory.workloads) };
 }
 
-function shapesOf({ integrations, parts }: Monitor): Map<string, EngineTiming> {
+function shapesOf({ integrations, parts }: Monitor, { workloads }: Inventory): Map<string, EngineTiming> {
   return new Map(
-    integrations.flatMap(({ name, shape }) =>
-      shape === undefined ? [] : (parts.get(name)?.part.workloads ?? []).map(({ id }) => [id, shape] as const),
-    ),
+    integrations.flatMap(({ name, shape }) => {
+      const own = byId(parts.get(name)?.part.workloads ?? []);
+      return shape === undefined ? [] : workloads.filter(({ id }) => own.has(id)).map(({ id }) => [id, shape] as const);
+    }),
   );
 }
 

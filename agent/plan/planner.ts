@@ -28,6 +28,7 @@ import { finalizePlan, type PlanDraft } from './playbooks/bind-playbook.ts';
 import { planWithPrior } from './ranking/priors.ts';
 import { rankCandidates } from './ranking/rank.ts';
 import { runsUnattended } from './ranking/readiness.ts';
+import { isRehearsalOfPart } from './rehearsal/divergence.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
@@ -183,12 +184,14 @@ function isProvenWithoutModel({ plan }: Decision, situation: Situation, drafts: 
 const redraftOf = ({ decisionId, revision, planHash }: Plan, drafts: readonly PlanDraft[]): Plan | undefined =>
   drafts.map((draft) => finalizePlan(draft, decisionId, revision)).find((plan) => plan.planHash === planHash);
 
-/** SLO time lost since a plan was made; null if this process did not observe all of that time. */
+/** SLO time lost since a plan was made; null if this process did not observe all of that time, or rehearsed only a part. */
 export function sloLostSince(
   { planner, analysis }: Pick<AgentStateForPlanner, 'planner' | 'analysis'>,
-  { decisionId, atMs }: Plan,
+  { decisionId, atMs, rehearsal }: Plan,
   nowMs: number,
 ): { readonly lostMs: number; readonly overMs: number } | null {
   const before = planner.sloLostAtPlanMs.get(decisionId);
-  return before === undefined ? null : { lostMs: analysis.slo.lostMs - before, overMs: nowMs - atMs };
+  return before === undefined || isRehearsalOfPart(rehearsal)
+    ? null
+    : { lostMs: analysis.slo.lostMs - before, overMs: nowMs - atMs };
 }

@@ -55,6 +55,7 @@ import { historyTexts } from './ko/history.ts';
 import { investigateTexts } from './ko/investigate.ts';
 import { investigationToolTexts } from './ko/investigation-tools.ts';
 import { keepTexts } from './ko/keep.ts';
+import { largeClusterTexts } from './ko/large-clusters.ts';
 import { lookTexts } from './ko/looks.ts';
 import { statementTexts } from './ko/messages.ts';
 import { modelTexts } from './ko/model.ts';
@@ -123,6 +124,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...lookTexts,
   ...changeSetTexts,
   ...experimentTexts,
+  ...largeClusterTexts,
   ...moveTexts,
   ...sliTexts,
   ...stallTexts,

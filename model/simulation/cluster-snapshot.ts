@@ -49,4 +49,6 @@ export interface ClusterSnapshot {
   readonly changes?: readonly SnapshotChange[];
   /** Number of series omitted because of the snapshot's size limit. */
   readonly leftOut: number;
+  /** Set if it holds only a part of a large cluster. */
+  readonly workloadsLeftOut?: number;
 }

@@ -107,6 +107,7 @@ function modelForPlan(measured: FlowModel, snapshot: ClusterSnapshot, plan: Plan
   const modelled = [...slos, ...requests].map(({ slo }) => slo);
   const assumptions = [
     ...model.assumptions,
+    ...(snapshot.workloadsLeftOut ? [statement('workloads-left-out', { count: snapshot.workloadsLeftOut })] : []),
     ...requests.flatMap(({ fault }) => fault?.assumption ?? []),
     ...snapshot.slos.filter((slo) => !modelled.includes(slo)).map(({ id }) => statement('slo-left-out', { slo: id })),
   ];

@@ -7,6 +7,10 @@ export interface RehearsalDivergence {
   readonly lostMs: number;
 }
 
+/** SLO time is measured for the whole cluster, so it may well exceed what was predicted for a part. */
+export const isRehearsalOfPart = (rehearsal: Rehearsal): boolean =>
+  rehearsal.status === 'rehearsed' && rehearsal.assumptions.some(({ code }) => code === 'workloads-left-out');
+
 /**
  * Compares the SLO violation time measured since a rehearsal with the twin's 80 % interval for doing nothing. Returns
  * the bound that was crossed, or null if the prediction holds.
@@ -21,7 +25,7 @@ export function rehearsalDivergenceOf(
   if (next === undefined) return null;
   const lowMs = rehearsal.checkpoints.findLast((checkpoint) => checkpoint.afterMs <= afterMs)?.doNothing[0] ?? 0;
   const highMs = next.doNothing[2];
-  if (lostMs > highMs + twinResolutionMs) return { boundMs: highMs, lostMs };
+  if (lostMs > highMs + twinResolutionMs && !isRehearsalOfPart(rehearsal)) return { boundMs: highMs, lostMs };
   return lostMs < lowMs - twinResolutionMs ? { boundMs: lowMs, lostMs } : null;
 }
 

@@ -28,7 +28,8 @@ export function askTwin(
   plans: readonly Plan[],
   nowMs: number,
 ): TwinRequest | null {
-  const picture = takeClusterSnapshot(monitor, analysis.context?.slos ?? [], nowMs);
+  const subjects = plans.flatMap(({ cause, steps }) => [cause.entity, ...steps.map(({ action }) => action.target)]);
+  const picture = takeClusterSnapshot(monitor, analysis.context?.slos ?? [], nowMs, subjects);
   if (picture === null) return null;
   for (const old of planner.awaitingTwin) if (isAbandoned(old, nowMs, minuteMs)) planner.awaitingTwin.delete(old);
   const request = { requestId: `${topic}/${nowMs}`, plans, askedAtMs: nowMs, rehearsals: null };

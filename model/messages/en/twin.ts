@@ -52,6 +52,8 @@ export const twinMessages = {
 
   // Assumptions that a rehearsal makes.
   'slo-left-out': ({ slo }: { slo: string }) => t`${slo} is ignored: the twin cannot tell what the plan does to it`,
+  'workloads-left-out': ({ count }: { count: number }) =>
+    t`the rest of the cluster is ignored, since the plan cannot reach it (workloads: ${count})`,
   'violation-lasts': ({ slo }: { slo: string }) => t`${slo} stays violated: the plan does not address what changed`,
   'replicas-needed': ({ workload, replicas }: { workload: string; replicas: number }) =>
     t`the requests to ${workload} stay at their rate, which takes ${replicas} replicas`,
