@@ -41,7 +41,7 @@ import type {
 } from './ports.ts';
 import { requestPatchPreview } from './preview-patch.ts';
 import { requestWrittenPreviews } from './preview-written.ts';
-import { busyLoopSource, StepLimiter } from './step-limiter.ts';
+import { busyLoopSource, StepLimiter, stepPauseMs } from './step-limiter.ts';
 
 export interface AgentShellPorts {
   readonly clock: Clock;
@@ -129,9 +129,11 @@ class PortShell implements AgentShell {
   #isDraining = false;
   #inputs: CoreInput[] = [];
   #cancelTick: () => void = () => {};
-  #cancelScheduledStep: (() => void) | null = null;
+  #scheduledStep: { readonly isPaused: boolean; cancel(): void } | null = null;
+  #steppedAtMs = 0;
   #running = false;
   #tickedAtMs = 0;
+  #nextTickAtMs = 0;
 
   constructor(agent: AgentState, ports: AgentShellPorts, options: AgentShellOptions) {
     this.agent = agent;
@@ -166,7 +168,7 @@ class PortShell implements AgentShell {
     if (!this.#running) return;
     this.#running = false;
     this.#cancelTick();
-    this.#cancelScheduledStep?.();
+    this.#scheduledStep?.cancel();
     for (const collector of this.#ports.collectors) collector.stop();
     const stopped = proposalRefusal('AGENT_STANDBY', statement('agent-stopped-first'), statement('try-again-shortly'));
     for (const caller of waitingProposalCallers(this.agent.proposals)) this.#answer(caller, stopped);
@@ -198,7 +200,7 @@ class PortShell implements AgentShell {
   push(input: CoreInput): void {
     if (!this.#running) return;
     this.#inputs.push(input);
-    if (input.type !== 'observed' && input.type !== 'inferred') this.#scheduleStep();
+    if (input.type !== 'observed' && input.type !== 'inferred') this.#scheduleStep(input.type === 'command');
   }
 
   page(note: NotificationMessage, watch: DeliveryWatcher): void {
@@ -215,14 +217,21 @@ class PortShell implements AgentShell {
     return this.#limiter.hasRefused;
   }
 
-  #scheduleStep(): void {
-    if (!this.#running || this.#cancelScheduledStep !== null) return;
+  /** @param isUrgent an operator waits for the step, so it does not wait for further responses */
+  #scheduleStep(isUrgent = false): void {
+    if (!this.#running || (this.#scheduledStep !== null && !(isUrgent && this.#scheduledStep.isPaused))) return;
     const nowMs = this.#ports.clock.nowMs();
     if (!this.#limiter.admit(nowMs)) return;
-    this.#cancelScheduledStep = this.#ports.timer.setAt(nowMs, () => {
-      this.#cancelScheduledStep = null;
+    const pauseMs = isUrgent ? 0 : stepPauseMs(this.agent.monitor.observedInventory?.instances.length ?? 0);
+    const waitMs = Math.max(0, pauseMs - Math.abs(nowMs - this.#steppedAtMs));
+    // The next tick takes the inputs along.
+    if (waitMs > 0 && nowMs + waitMs >= this.#nextTickAtMs) return;
+    this.#scheduledStep?.cancel();
+    const cancel = this.#ports.timer.setAt(nowMs + waitMs, () => {
+      this.#scheduledStep = null;
       this.#runStep();
     });
+    this.#scheduledStep = { isPaused: waitMs > 0, cancel };
   }
 
   #watch(collector: Collector): void {
@@ -251,13 +260,16 @@ class PortShell implements AgentShell {
       return;
     }
     this.#tickedAtMs = nowMs;
+    this.#nextTickAtMs = Number.POSITIVE_INFINITY;
     this.#inputs.push({ type: 'lease', grant });
     this.#inputs.push({ type: 'stop', why: killSwitch.engaged() });
     if (this.#ports.fleet) this.#inputs.push({ type: 'fleet', ...this.#ports.fleet.latest() });
     this.#runStep();
     if (!this.agent.options.shadows && this.agent.guard.mode !== 'observe')
       cleanUpAfterActions(this.#actionPorts(), this.agent.knowledge, this.#options.onProblem);
-    if (this.#running) this.#cancelTick = timer.setAt(nowMs + tickMs * (tickMultiplier?.() ?? 1), () => this.#tick());
+    if (!this.#running) return;
+    this.#nextTickAtMs = nowMs + tickMs * (tickMultiplier?.() ?? 1);
+    this.#cancelTick = timer.setAt(this.#nextTickAtMs, () => this.#tick());
   }
 
   #staleBecause(grant: LeaseGrant | null, nowMs: number): string | null {
@@ -275,6 +287,7 @@ class PortShell implements AgentShell {
   #runStep(): void {
     const nowMs = this.#ports.clock.nowMs();
     this.#limiter.stepStarted(nowMs);
+    this.#steppedAtMs = nowMs;
     // During a handover, discard the results of cluster reads. Plans need them before each action, so no new action
     // starts.
     const inputs = this.#isDraining ? this.#inputs.filter(({ type }) => type !== 'facts') : this.#inputs;

@@ -1,4 +1,4 @@
-import { minuteMs } from '../model/time.ts';
+import { minuteMs, secondMs } from '../model/time.ts';
 
 /** The source under which the shell reports a busy loop to `onProblem`. */
 export const busyLoopSource = 'control-loop';
@@ -9,6 +9,13 @@ export const consecutiveStepsMax = 100;
  * during a busy loop, so equal timestamps would reveal one only in a simulation.
  */
 const idleMsMin = 10;
+
+/**
+ * The least time from one step to the next that a response triggers. Each step has work for every instance, so in a large
+ * cluster the responses of many plans share one: 1 ms for every 4 instances beyond 500, and at most a second.
+ */
+export const stepPauseMs = (instanceCount: number): number =>
+  Math.min(secondMs, Math.max(0, Math.floor((instanceCount - 500) / 4)));
 
 /** Breaks a busy loop, in which every step of the control loop triggers another one at once. */
 export class StepLimiter {

@@ -4,7 +4,16 @@ import type { LlmOptions } from '../agent/plan/model/options.ts';
 import type { Playbook } from '../agent/plan/playbooks/playbook.ts';
 import { listedApprovers } from '../agent/policy/authorization.ts';
 import type { Policy } from '../agent/policy/policy.ts';
-import type { Actuator, FleetStateSource, Journal, LanguageModel, ModelStore, Notifier, Twin } from '../agent/ports.ts';
+import type {
+  Actuator,
+  FleetStateSource,
+  Journal,
+  LanguageModel,
+  ModelStore,
+  Notifier,
+  Timer,
+  Twin,
+} from '../agent/ports.ts';
 import { type AgentShell, createAgentShell } from '../agent/shell.ts';
 import { createLiveAgentApi, type LiveAgentApi } from '../daemon/live-api.ts';
 import type { JournalRow } from '../model/record.ts';
@@ -58,6 +67,8 @@ export interface SimulatedAgentOptions {
   readonly twin?: Twin;
   /** Interval of the agent's control loop, ms. Defaults to one second; a longer interval speeds up long simulations. */
   readonly tickMs?: number;
+  /** Runs the agent's own work; defaults to the world's timer. A benchmark measures the agent through it. */
+  readonly timer?: Timer;
 }
 
 /** Creates and starts an agent that manages a simulated cluster. */
@@ -98,7 +109,7 @@ export function attachAgentToSimulation(world: SimWorld, options: SimulatedAgent
     agent,
     {
       clock: world.clock,
-      timer: world.timer,
+      timer: options.timer ?? world.timer,
       collectors: [
         simCollector(world, 'sim', !isQueried),
         ...(hasServer ? [simMetricsServer(world, isQueried)] : []),
