@@ -116,6 +116,16 @@ const benches: readonly Bench[] = [
     alias: 'AGEING',
     load: async (_count, _data, rounds, against) => (await import('./ageing/main.ts')).benchAgeing(rounds, against),
   },
+  {
+    name: 'storm-cost',
+    alias: 'STORM-COST',
+    load: async (count) => (await import('./storm-cost/main.ts')).benchStormCost(count),
+  },
+  {
+    name: 'interfaces',
+    alias: 'INTERFACES',
+    load: async (count, _, rounds) => (await import('./interfaces/main.ts')).benchInterfaces(count, rounds),
+  },
   { name: 'overload', alias: 'P18', load: async () => (await import('./overload.ts')).benchOverload() },
   { name: 'fleet', alias: 'AGENTS', load: async (count) => (await import('./agents.ts')).benchAgents(count) },
   {

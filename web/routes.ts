@@ -51,7 +51,7 @@ import { oidcSignInHandlers } from './sign-in.ts';
 import { staticFileHandler, webUiStaticFiles } from './static-files.ts';
 import { withUsableButtons } from './usable-buttons.ts';
 
-const screens: Readonly<Record<string, WebScreen>> = {
+export const webScreens: Readonly<Record<string, WebScreen>> = {
   '/': webHomeScreen,
   '/map': mapScreen,
   '/forecast': forecastScreen,
@@ -100,7 +100,7 @@ export function webUiRoutes(parts: ApiDependencies, rules: ApiAccessRules, sessi
   const [serve, charts] = [screenServer(parts, sessions), createRenderCache<string>(parts)];
 
   for (const name of Object.keys(webUiStaticFiles)) app.get(`/page/${name}`, guarded, staticFileHandler(name));
-  for (const [path, screen] of Object.entries(screens))
+  for (const [path, screen] of Object.entries(webScreens))
     app.get(path, guarded, mayRead, (context) => serve(screen, context));
   const inquiries = inquiryHandlers(parts.agent);
   for (const name of ['ask', 'logs'] as const)
