@@ -137,11 +137,8 @@ export function dockerClusterReader(
         );
         const recorded = changeHistory && { recordedChanges: changeHistory.list() };
         const part = { ...own, ...ofSwarm, ...recorded, ...(conditions.length > 0 && { conditions }) };
-        return {
-          ok: true,
-          inventory: { kind: 'inventory', source: 'docker', observedAtMs, part, ...latency?.reported },
-          changes,
-        };
+        const inventory = { kind: 'inventory', source: 'docker', observedAtMs, part, ...latency?.reported } as const;
+        return { ok: true, inventory, changes };
       } catch (error) {
         return { ok: false, why: dockerErrorMessage(error) };
       }

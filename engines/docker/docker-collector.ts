@@ -11,7 +11,7 @@ import type {
 import { requestsIn } from '../../model/deadline.ts';
 import type { Observation } from '../../model/observation.ts';
 import { shareOfCalls } from '../../net/call-budget.ts';
-import { startRepeatingTask } from '../../net/repeat.ts';
+import { type RepeatingTask, startRepeatingTask } from '../../net/repeat.ts';
 import { EngineLatency } from '../shared/engine-latency.ts';
 import type { DockerChangeHistory } from './changes/change-history.ts';
 import { createLazyDockerClient, type DockerAddress } from './client.ts';
@@ -118,21 +118,9 @@ export function dockerCollector(options: DockerCollectorOptions): DockerCollecto
       sink = emitBatch;
       const ending = new AbortController();
       const { signal } = ending;
-      const watch: Watch = {
-        options,
-        reader,
-        latency,
-        stats,
-        logs,
-        emit,
-        report: (why) => sink && report(why),
-        signal,
-      };
-      const recheck = rechecker(reader.inspections, options.clock, spare);
-      const snapshots = startRepeatingTask({ ...pollSchedule(options), pauseMs: () => pollPauseMs(reader) }, () => {
-        recheck();
-        return pollOnce(watch);
-      });
+      const reportWhileOn = (why: string) => sink && report(why);
+      const watch: Watch = { options, reader, latency, stats, logs, emit, report: reportWhileOn, signal };
+      const snapshots = startPolls(watch, spare);
       const scrapeWorkers = createWorkerScraper();
       const metrics = startRepeatingTask(pollSchedule(options), async () => {
         if (options.isStopped?.()) return;
@@ -191,6 +179,16 @@ function saveLogCursors({ store, clock }: DockerCollectorOptions, until: Contain
 }
 
 const pollSchedule = ({ clock, timer, intervalMs = 2_000 }: DockerCollectorOptions) => ({ clock, timer, intervalMs });
+
+/** @param spare the budget for the rechecks */
+function startPolls(watch: Watch, spare: ApiCallBudget | null): RepeatingTask {
+  const { options, reader } = watch;
+  const recheck = rechecker(reader.inspections, options.clock, spare);
+  return startRepeatingTask({ ...pollSchedule(options), pauseMs: () => pollPauseMs(reader) }, () => {
+    recheck();
+    return pollOnce(watch);
+  });
+}
 
 /** A poll lists all containers, so in a large cluster the events of a while share one: 1 ms for each container beyond 50. */
 const pollPauseMs = (reader: DockerClusterReader): number => Math.max(0, reader.containers().length - 50);
