@@ -24,10 +24,7 @@ export interface StormCost {
 const watchMs = 150_000;
 const memorySamples = 3;
 
-export function loadStorm(
-  workloads: number,
-  kind: StormKind | 'calm',
-): { scenario: Scenario; files: SimulatedAgentOptions } {
+function loadStorm(workloads: number, kind: StormKind): { scenario: Scenario; files: SimulatedAgentOptions } {
   const parsed = parseScenario(stormScenarioText(workloads, kind), 'storm.yaml');
   const [policy, playbooks] = [parsePolicy(stormPolicyText, 'policy.yaml'), loadPlaybooks([])];
   if (!parsed.ok || !policy.ok || !playbooks.ok)
