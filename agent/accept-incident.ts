@@ -1,3 +1,4 @@
+import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { Operator } from '../model/plans/approval.ts';
 import { createControlRecord } from '../model/record.ts';
@@ -20,6 +21,12 @@ export function acceptIncident(
   { incidentId, person, why }: Accept,
   nowMs: number,
 ): CommandResult<Statement> {
+  const incident = agent.knowledge.incidents.get(incidentId);
+  if (isStorm(incident) && incident.resolvedAtMs === null) {
+    for (const { id } of openFaultsOfStorm(agent.knowledge, incident))
+      acceptIncident(agent, log, { type: 'accept', incidentId: id, person, why }, nowMs);
+    return { ok: true, message: statement('incident-accepted', { incident: incidentId }) };
+  }
   const registry = agent.analysis.incidents;
   const one = registry.cases.get(incidentId);
   if (one === undefined) {

@@ -1,3 +1,4 @@
+import { partsOf } from './knowledge/storms.ts';
 import {
   type AgentCommand,
   type CommandRequest,
@@ -151,7 +152,7 @@ function executeCommand(agent: CommandScope, log: StepLog, request: CommandReque
     case 'override':
       return handleLimitOverrideCommand(agent, log, { ...request, command }, nowMs);
     case 'stop-after-step':
-      stopAfterStep(agent.executions, command.decisionId);
+      stopDecision(agent, log, command, person, nowMs);
       return recordAndConfirm('stop-after-step', command, { decisionId: command.decisionId });
     case 'reset-record':
       return recordAndConfirm('record-reset', command, { rule: command.rule });
@@ -307,6 +308,12 @@ function handleApprovalAnswer(
     return { ok: false, code: result.code, message: statement('reason-code', { code: result.code }), hint };
   }
   log.note(result.approval);
+  // Each part checks the answer for itself: its own hash, its own approvers, and that it still asks.
+  for (const { decisionId, planHash } of decision.plan.parts ?? []) {
+    const asked = agent.knowledge.decisions.get(decisionId)?.approval;
+    const given = asked && answerApproval(asked, { ...command, planHash, person, liveGroups }, agent.guard.policy, nowMs);
+    if (given?.accepted) log.note(given.approval);
+  }
   const { state, answers, need } = result.approval;
   if (state !== 'requested')
     return { ok: true, message: statement('decision-is', { decision: command.decisionId, state }) };
@@ -323,8 +330,25 @@ function handleRevoke(agent: CommandScope, log: StepLog, command: Revoke, person
     const message = statement('decision-has-begun', { decision: command.decisionId });
     return { ok: false, code: 'APPROVAL_CLOSED', message, hint: null };
   }
-  log.note(revokeApproval(decision.approval, person, nowMs, command.reason));
+  const waiting = partsOf(agent.knowledge, decision.plan).filter(({ actions }) => actions.size === 0);
+  for (const { approval } of [decision, ...waiting])
+    if (approval !== null) log.note(revokeApproval(approval, person, nowMs, command.reason));
   return { ok: true, message: statement('decision-is', { decision: command.decisionId, state: 'revoked' }) };
+}
+
+/** To stop the repair of a storm is to stop the plans that run, and to revoke the approval of those that wait. */
+function stopDecision(
+  { knowledge, executions }: CommandScope,
+  log: StepLog,
+  { decisionId, why }: Extract<AgentCommand, { type: 'stop-after-step' }>,
+  person: Operator,
+  nowMs: number,
+): void {
+  stopAfterStep(executions, decisionId);
+  for (const { id, approval, actions } of partsOf(knowledge, knowledge.decisions.get(decisionId)?.plan ?? {})) {
+    stopAfterStep(executions, id);
+    if (approval !== null && actions.size === 0) log.note(revokeApproval(approval, person, nowMs, why));
+  }
 }
 
 /** True if the plan has started an action and has no outcome yet. Revoking the approval cannot stop such a plan. */

@@ -1,3 +1,4 @@
+import { type ShedWork } from '../model/alerts/load-shedding.ts';
 import type { Action } from '../model/action.ts';
 import type { PreflightResult } from '../model/actions/action-answer.ts';
 import type { KeptRepair } from '../model/actions/repair-steps.ts';
@@ -86,6 +87,7 @@ export type CoreInput =
   | ({ readonly type: 'taken' } & PagerAcknowledgement)
   | ({ readonly type: 'fleet' } & FleetUpdate)
   | { readonly type: 'lease'; readonly grant: LeaseGrant | null }
+  | { readonly type: 'shed'; readonly work: readonly ShedWork[] }
   | { readonly type: 'stop'; readonly why: string | null }
   | { readonly type: 'accepted-commands'; readonly accepted: readonly AcceptedText[] }
   | PolicyReload;

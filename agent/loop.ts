@@ -1,3 +1,5 @@
+import { followStorms } from './storms/follow-storms.ts';
+import { awaitsWave } from './guard/waves.ts';
 import type { Action } from '../model/action.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Outcome } from '../model/outcome.ts';
@@ -112,6 +114,7 @@ export function step(agent: AgentState, nowMs: number, inputs: readonly CoreInpu
   planProactively(agent, log, nowMs);
   runExecutor(agent, log, nowMs, inputs);
   recordIncidentStates(agent, log, nowMs);
+  followStorms(agent, log, nowMs);
   pageOnCall(agent, log, nowMs, inputs);
   expireEntities(agent, log, nowMs);
   return log;
@@ -137,6 +140,9 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         break;
       case 'stop':
         applyEmergencyStop(agent, log, nowMs, input.why);
+        break;
+      case 'shed':
+        agent.analysis.shed = input.work;
         break;
       case 'rehearsed':
         storeTwinAnswer(agent, input);
@@ -215,6 +221,7 @@ function runGuard(agent: AgentState, log: StepLog, nowMs: number): void {
     if (planning.pace.isResting) continue;
     const decision = currentDecision(agent.knowledge, planning);
     if (decision === null || decision.outcome !== null || agent.executions.has(decision.id)) continue;
+    if (awaitsWave(agent, decision)) continue;
     // Skip a patch rollout's plan: it only holds the approval request and is never executed.
     if (!isPatchPlan(decision.plan)) evaluateDecision(agent, log, decision, nowMs);
   }
@@ -375,7 +382,7 @@ function addExecutorResult(agent: AgentState, log: StepLog, result: StepResult, 
     log.requests.push(...blockNotices(record));
   }
   for (const request of result.requests) {
-    const note = request.type === 'notify' ? pageAfterAction(agent, request.note, nowMs) : undefined;
+    const note = request.type === 'notify' ? pageAfterAction(agent, request.note, nowMs, log) : undefined;
     if (note !== null) log.requests.push(note === undefined ? request : { type: 'notify', note });
   }
 }

@@ -1,3 +1,4 @@
+import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { AgentCommand, BlockingLimit, CommandRequest, CommandResult } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { phrase } from '../model/messages/language.ts';
@@ -10,7 +11,7 @@ import type { GuardCheck } from '../model/verdict.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from './guard/guard.ts';
 import { allowedOverrides, groupsAllowedToOverride, overridableLimitOf } from './guard/overrides.ts';
 import { explainDecisionBlocks, explainIncidentBlocks, explainRemediationBlock } from './knowledge/blocked-by.ts';
-import { lastDecision, remediationBlockFromGuardCheck } from './knowledge/blocks.ts';
+import { lastDecision, remediationBlockFromGuardCheck, isDecisionBlocked } from './knowledge/blocks.ts';
 import type { Decision } from './knowledge/knowledge.ts';
 import type { OverridableLimit } from './policy/policy-schema.ts';
 import type { StepLog } from './step-log.ts';
@@ -62,8 +63,14 @@ export function handleLimitOverrideCommand(
 }
 
 /** The incident's decision that is waiting to start. Null if it is running, has ended, or only pages. */
-function pendingRemediation({ knowledge, executions }: AgentStateForGuard, incidentId: IncidentId): Decision | null {
+function pendingRemediation(agent: AgentStateForGuard, incidentId: IncidentId): Decision | null {
+  const { knowledge, executions } = agent;
   const incident = knowledge.incidents.get(incidentId);
+  if (isStorm(incident)) {
+    // An override of a storm holds for all its faults. The first that is blocked shows which limits are in the way.
+    const pending = openFaultsOfStorm(knowledge, incident).flatMap(({ id }) => pendingRemediation(agent, id) ?? []);
+    return pending.find(isDecisionBlocked) ?? pending[0] ?? null;
+  }
   const decision = incident === undefined ? null : lastDecision(knowledge, incident);
   if (decision === null || decision.outcome !== null || executions.has(decision.id)) return null;
   return isPageOnlyPlan(decision.plan) ? null : decision;

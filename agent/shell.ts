@@ -1,3 +1,4 @@
+import { type ShedWork } from '../model/alerts/load-shedding.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId } from '../model/entity.ts';
 import { currentDisplayLanguage, inLanguage, type Language } from '../model/messages/language.ts';
@@ -69,6 +70,8 @@ export interface AgentShellOptions {
    * use.
    */
   readonly tickMultiplier?: () => number;
+  /** The work to give up because the process is short of memory or CPU, read before each tick. */
+  readonly shed?: () => readonly ShedWork[];
   readonly leaseTtlMs: number;
   /** The language of pages; English by default. */
   readonly pageLanguage?: Language | undefined;
@@ -263,6 +266,7 @@ class PortShell implements AgentShell {
     this.#nextTickAtMs = Number.POSITIVE_INFINITY;
     this.#inputs.push({ type: 'lease', grant });
     this.#inputs.push({ type: 'stop', why: killSwitch.engaged() });
+    if (this.#options.shed) this.#inputs.push({ type: 'shed', work: this.#options.shed() });
     if (this.#ports.fleet) this.#inputs.push({ type: 'fleet', ...this.#ports.fleet.latest() });
     this.#runStep();
     if (!this.agent.options.shadows && this.agent.guard.mode !== 'observe')

@@ -1,3 +1,4 @@
+import { type Incident } from '../model/incident.ts';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { isCustomActionName } from '../model/actions/custom-action.ts';
 import { actionCatalogue } from '../model/actions.ts';
@@ -6,7 +7,7 @@ import type { Approval } from '../model/plans/approval.ts';
 import type { JournalRow } from '../model/record.ts';
 import { wellKnownMetric } from '../model/telemetry/metrics.ts';
 import { agentModes, type Verdict } from '../model/verdict.ts';
-import type { AgentApi, AgentResourceUsage } from '../views/agent-api.ts';
+import { type AgentApi, type AgentResourceUsage, listedIncidents, runsInWaves } from '../views/agent-api.ts';
 import { isRequestIncident } from '../views/agent-api.ts';
 import type { InvestigationTranscript } from '../views/answers/investigator.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
@@ -107,11 +108,18 @@ function createCounters(registry: Registry, agent: AgentApi): (row: JournalRow) 
   const countApproval = (approval: Approval) => {
     if (approval.state !== 'requested') wait.observe((approval.atMs - approval.requestedAtMs) / 1_000);
   };
+  // A storm is dated from its first fault, so its first record may come later than that.
+  const stormIds = new Set<string>();
+  const isNew = ({ id, atMs, openedAtMs, resolvedAtMs, storm, stormId }: Incident) => {
+    if (storm === undefined) return atMs === openedAtMs && stormId === undefined;
+    if (resolvedAtMs !== null) stormIds.delete(id);
+    return resolvedAtMs === null && !stormIds.has(id) && Boolean(stormIds.add(id));
+  };
   return ({ record }) => {
     if (record.type === 'verdict') countVerdict(record);
     else if (record.type === 'outcome') countOutcome(record);
     else if (record.type === 'approval') countApproval(record);
-    else if (record.type === 'incident' && record.atMs === record.openedAtMs) {
+    else if (record.type === 'incident' && isNew(record)) {
       incidents.inc({ severity: String(record.severity) });
     }
   };
@@ -190,12 +198,12 @@ interface KnowledgeGauges {
 function setFromKnowledge(agent: AgentApi, { forecastError, open, waiting }: KnowledgeGauges): void {
   const knowledge = agent.knowledge();
   for (const severity of severities) open.set({ severity }, 0);
-  for (const incident of knowledge.incidents.values()) {
+  for (const incident of listedIncidents(knowledge)) {
     if (isRequestIncident(incident)) continue;
     if (incident.resolvedAtMs === null) open.inc({ severity: String(incident.severity) });
   }
-  const approvals = [...knowledge.decisions.values()].map((decision) => decision.approval?.state);
-  waiting.set(approvals.filter((state) => state === 'requested').length);
+  const asking = [...knowledge.decisions.values()].filter(({ approval }) => approval?.state === 'requested');
+  waiting.set(asking.filter(({ plan }) => !runsInWaves(knowledge, plan)).length);
   const worst = new Map<string, number>();
   for (const { metric, pastErrorRatio } of knowledge.forecasts.values()) {
     const label = wellKnownMetric(metric) === undefined ? 'other' : metric;

@@ -49,6 +49,7 @@ const benches: readonly Bench[] = [
     load: async (count, _, rounds) => (await import('./sampling.ts')).benchSampling(count, rounds),
   },
   { name: 'risks', alias: 'RISKS', load: async (count) => (await import('./risks/main.ts')).benchRisks(count) },
+  { name: 'storms', alias: 'STORMS', load: async (count) => (await import('./storms/main.ts')).benchStorms(count) },
   { name: 'ingest-path', alias: 'P3', load: async (count) => (await import('./ingest.ts')).benchIngest(count) },
   { name: 'otlp-decode', alias: 'P4', load: async () => (await import('./otlp.ts')).benchOtlp() },
   {

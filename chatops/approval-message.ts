@@ -1,3 +1,4 @@
+import { escapeForDisplay, formatAction } from '../model/text.ts';
 import { isCustomAction } from '../model/actions.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -64,6 +65,18 @@ export function diffOf(plans: readonly Plan[], inventory: Inventory | null = nul
   return diff.length === 0 ? {} : { diff };
 }
 
+/** With the rest of a card, this fits the smallest message of all platforms. */
+const stormCharsMax = 3_000;
+
+/** Every target of a storm's request, by what is done to it; null if a message cannot hold them all. */
+function stormTargetsText({ steps }: Plan): string | null {
+  const byChange = Map.groupBy(steps, ({ action }) => formatAction(action).replace(action.target.id, '*'));
+  const text = [...byChange]
+    .map(([change, same]) => `${change}: ${same.map(({ action }) => action.target.id).join(', ')}`)
+    .join('; ');
+  return text.length <= stormCharsMax ? escapeForDisplay(text, stormCharsMax) : null;
+}
+
 /** The plan in one line, and the chosen rows of its approval card. */
 export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, rows = card.rows): ChatMessageField[] {
   const rollout = rolloutOfApproval(knowledge, card.id);
@@ -79,9 +92,13 @@ export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, r
     ...fact(t`Plan`, stepTitle(card), ...riskTexts(card)),
     ...rows.flatMap(({ key, label, lines }) => {
       const joined = lines.join('; ');
+      const whole = (text: string) =>
+        (text.match(new RegExp(`.{1,${valueCharsMax}}`, 'gsu')) ?? []).flatMap((part) => fact(label, part));
+      if (key === 'change' && plan.parts)
+        return whole(stormTargetsText(plan) ?? tooLongForChatText(`homeostat why ${card.id}`));
       // A declared command is shown whole, in as many fields as it takes.
-      if (key === 'change' && plan.steps.some(({ action }) => isCustomAction(action)))
-        return (joined.match(new RegExp(`.{1,${valueCharsMax}}`, 'gsu')) ?? []).flatMap((part) => fact(label, part));
+      if (key === 'change' && plan.steps.some(({ action }) => isCustomAction(action))) return whole(joined);
+      if (key === 'warning' && plan.parts) return briefConsequences(card.id, lines).flatMap((line) => fact(label, line));
       const mayCut = joined.length <= valueCharsMax || !['warning', 'change', 'affects'].includes(key);
       return (mayCut ? [joined] : key === 'warning' ? lines : briefConsequences(card.id, lines)).flatMap((line) =>
         fact(label, line),
@@ -110,9 +127,10 @@ export function approvalParts(
 }
 
 /** Why Slack and Discord take no approval of a plan; null if they can show all of it. */
-export function unshownTextRefusal(sources: SituationSources, { decisionId }: Plan): string | null {
+export function unshownTextRefusal(sources: SituationSources, plan: Plan): string | null {
+  const { decisionId } = plan;
   const { written = [] } = buildApprovalCard(sources, decisionId) ?? {};
-  return fitsInChat(written)
+  return fitsInChat(written) && (plan.parts === undefined || stormTargetsText(plan) !== null)
     ? null
     : `${tooLongForChatText(`homeostat why ${decisionId}`)}. ${t`Nothing has changed.`}`;
 }

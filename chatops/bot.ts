@@ -1,3 +1,4 @@
+import { listedIncidents } from '../views/agent-api.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { currentDisplayLanguage, inLanguage, t, term } from '../model/messages/language.ts';
@@ -68,7 +69,7 @@ export class ChatBot {
   start(): void {
     const { api, store } = this.#options;
     if (store.cursor() === null) {
-      const open = [...api.knowledge().incidents.values()].filter(({ resolvedAtMs }) => resolvedAtMs === null);
+      const open = listedIncidents(api.knowledge()).filter(({ resolvedAtMs }) => resolvedAtMs === null);
       store.commitRow(api.headSeq(), () => {
         for (const incident of open) store.markChanged(incident.id, incident.severity);
       });

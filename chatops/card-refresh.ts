@@ -1,3 +1,4 @@
+import { listedIncidents } from '../views/agent-api.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { minuteMs } from '../model/time.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
@@ -17,7 +18,7 @@ export function refreshCards({ api, store, clock, timer }: Options, onChange: ()
     const knowledge = api.knowledge();
     const before = shown;
     shown = new Map();
-    for (const { id, severity, resolvedAtMs } of knowledge.incidents.values()) {
+    for (const { id, severity, resolvedAtMs } of listedIncidents(knowledge)) {
       if (resolvedAtMs !== null) continue;
       const plans = currentDecisions(knowledge, id).map(({ plan }) => plan);
       const first = plans.map((plan) => sparedText(plan, plan.rehearsal)).join();

@@ -209,7 +209,9 @@ export class Conversation {
     // A card can have been edited since it was read, so what the model wrote is always shown again.
     const isWritten = plan !== undefined && isWrittenPlan(plan);
     const unshown =
-      isWritten && turn.cards && turn.inLanguage(() => unshownTextRefusal(situationSourcesOf(this.#api), plan));
+      (isWritten || plan?.parts) &&
+      turn.cards &&
+      turn.inLanguage(() => unshownTextRefusal(situationSourcesOf(this.#api), plan));
     if (unshown) return this.#refuse(turn, () => unshown);
     if (confirm === null && !isRisky && !isWritten) return this.run(turn, command, undefined, warning);
     const groups = await turn.liveGroups();

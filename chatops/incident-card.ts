@@ -49,7 +49,7 @@ import { fitsInChat, writtenForChat } from './written-message.ts';
 
 type IncidentCardOptions = CardOptions & Required<Pick<CardOptions, 'tokenOf'>> & { readonly clusterId: string };
 
-const explainingKeys = ['danger', 'impact', 'cause', 'changed', 'evidence', 'earlier'] as const;
+const explainingKeys = ['danger', 'impact', 'affected', 'cause', 'changed', 'evidence', 'earlier'] as const;
 
 /** An incident's summary, with what its plan needs or how it ended. A whole channel reads it, so it quotes no new log line. */
 export function incidentCard(
@@ -207,7 +207,7 @@ function decisionFacts(
     // The dangers lead the message.
     if (key === 'warning') return [{ key, label: t`Caution`, lines: lines.filter((line) => !dangers.includes(line)) }];
     if (key === 'asked') return [{ key, label: t`Asked`, lines: lines.slice(0, 1) }];
-    return key === 'downtime' || (key === 'affects' && (lines.length > 1 || !isHarmless)) ? [row] : [];
+    return key === 'downtime' || (key === 'change' && plan.parts !== undefined) || (key === 'affects' && (lines.length > 1 || !isHarmless)) ? [row] : [];
   });
   const isToDo =
     decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');

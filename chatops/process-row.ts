@@ -8,6 +8,13 @@ import { incidentIdOfRecord, outstandingChangeNoteOf, threadNoteOf } from './thr
 
 export function queueChatUpdatesForRow({ api, store, language }: ChatBotOptions, row: JournalRow): void {
   const incidentId = incidentIdOfRecord(row.record);
+  const stormId = incidentId === null ? undefined : api.knowledge().incidents.get(incidentId)?.stormId;
+  if (stormId !== undefined) {
+    // A storm has one card and one thread. Only a fault that had a card before the storm was seen keeps it up to date.
+    for (const id of store.card(incidentId!) ? [incidentId!, stormId] : [stormId])
+      store.markChanged(id, api.knowledge().incidents.get(id)?.severity ?? 4);
+    return;
+  }
   const note = inLanguage(
     language,
     () =>

@@ -206,16 +206,18 @@ const otel = z
   })
   .refine(...certAndKeyRefinement);
 
+export const defaultOwnMemoryBytes = 2 ** 30;
+
 const ownLimits = z.strictObject({
   memory: bytesSchema
-    .default(2 ** 30)
-    .describe('resident memory limit; after a minute above it, the agent exits so that its supervisor restarts it'),
+    .default(defaultOwnMemoryBytes)
+    .describe('resident memory limit; above 90 % of it, the agent sheds work (docs/reference/operations/overload.md)'),
   cpuRatio: z
     .number()
     .min(0.05)
     .max(64)
     .default(0.5)
-    .describe('CPU limit in cores; after a minute above it, the control loop slows down'),
+    .describe('CPU limit in cores; after a minute above it, the agent sheds work, and then slows its control loop'),
   callsPerMinute: z
     .int()
     .min(60)

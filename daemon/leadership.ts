@@ -326,6 +326,7 @@ export class Leadership {
       holder: this.#holder,
       tickMs,
       tickMultiplier: this.#watch.slowdown,
+      shed: this.#watch.shed,
       leaseTtlMs,
       pageLanguage: config.language,
       onStale: (why: string) => this.#startOver(why),

@@ -1,3 +1,4 @@
+import { reportOverload } from './own-problems/overload.ts';
 import type { Logger } from 'pino';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
@@ -140,10 +141,7 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   const inference = await ModelSupervisor.open({ ...options, onProblem: (problem) => onProblem('models', problem) });
   opened.defer(() => inference.close());
   const agentOptions = { ...rest, slos: names.hide(slos), ownModels: inference.models };
-  const watch = watchResourceUse(config.ownLimits, { ...time, meter: processMeter }, (use) => {
-    logger.fatal(use, 'memory use exceeds ownLimits.memory; exiting to be restarted');
-    process.kill(process.pid, 'SIGTERM');
-  });
+  const watch = enforceOwnLimits(options);
   opened.defer(watch.stop);
   const own = () => resourceStatusOf(config, watch, calls);
   const fleet =
@@ -188,6 +186,16 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   logger.info({ host: config.api.host, port: server.port, cluster: config.cluster.id }, 'homeostat is running');
   const [{ port, reloadTls }, reloadPolicy] = [server, () => leadership.reloadFiles()];
   return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
+}
+
+function enforceOwnLimits({ config, logger, time, trouble }: Pick<LeadershipOptions, 'config' | 'logger' | 'time' | 'trouble'>) {
+  return watchResourceUse(config.ownLimits, { ...time, meter: processMeter }, {
+    onOverload: (overload) => reportOverload(trouble, config.ownLimits, overload),
+    onLeak(use) {
+      logger.fatal(use, 'memory keeps growing above ownLimits.memory although work is shed; exiting to be restarted');
+      process.kill(process.pid, 'SIGTERM');
+    },
+  });
 }
 
 /** `llm:` alone consents only to questions. With `plans`, the model explains each incident from its brief instead. */
@@ -236,11 +244,12 @@ function observe(
     () => api().acting(),
   );
   const onProblem = (problem: string) => logger.error({ source: 'series-search' }, redactText(problem));
-  const search = startSeriesSearch({ config, integrations }, ports, () => api().acting(), onProblem);
+  const unlessShed = () => (api().acting()?.analysis.shed.includes('inspections') ? null : api().acting());
+  const search = startSeriesSearch({ config, integrations }, ports, unlessShed, onProblem);
   const sampled = withSampling(
     withPseudonymizedSecrets(names, commanded),
     {
-      ...{ config, integrations, acting: () => api().acting() },
+      ...{ config, integrations, acting: unlessShed },
       ask: model && ((topic, request) => api().investigator.askAlone(model, topic, request)),
       onProblem: (problem) => logger.error({ source: 'sampling' }, redactText(problem)),
     },

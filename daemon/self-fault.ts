@@ -3,12 +3,14 @@ import type { DeliveryWatcher, NotificationMessage, Timer } from '../agent/ports
 import { type OwnProblem, type OwnProblemKey, ownPageKey, ownProblemTypes } from '../model/alerts/own-problem.ts';
 import { isNotificationDelivered } from '../model/alerts/paging.ts';
 import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
-import { minuteMs } from '../model/time.ts';
+import { minuteMs, hourMs } from '../model/time.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './own-problems/memory-alert.ts';
 import { repeat } from './own-problems/repeat.ts';
 
 /** Interval at which a page is repeated while the agent cannot act, or while no receiver has accepted it, in ms. */
 const repageIntervalMs = 15 * minuteMs;
+/** The shortest time between two notices of an overload. */
+const renoticeIntervalMs = 6 * hourMs;
 /** How long a problem must stay away before its page is resolved. Counted in ticks, which no clock step shortens. */
 const steadySeconds = 120;
 /** How long the database may be away before that is paged. A routine restart or switchover takes less. */
@@ -44,6 +46,8 @@ export class AgentFaultTracker {
   readonly #ending = new Map<string, { note: NotificationMessage; secondsLeft: number }>();
   /** Absences add up until the database has been steady, so that one that keeps failing is paged too. */
   readonly #database = { awaySeconds: 0, backSeconds: 0 };
+  #isOverloadNoticed = false;
+  #overloadNoticedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(clusterId: string, options: SelfFaultOptions) {
     this.#clusterId = clusterId;
@@ -94,6 +98,7 @@ export class AgentFaultTracker {
   /** Ends a problem. Its page is resolved once the problem has stayed away. */
   clear(key: OwnProblemKey): void {
     if (!this.#current.delete(key)) return;
+    if (key === 'overload') this.#isOverloadNoticed = false;
     this.#options.logger.info({ source: key }, 'the problem is over');
     const page = this.#alerts.get(ownPageKey(key))?.openPage;
     if (page) this.#resolveLater(page.note);
@@ -151,6 +156,7 @@ export class AgentFaultTracker {
 
   async #pageIfDue(key: OwnProblemKey, tell: () => string): Promise<void> {
     const { severity, stopsActions } = ownProblemTypes[key];
+    if (key === 'overload') return this.#noticeOverload(tell);
     if (severity === 4 || this.#options.notifiers.length === 0) return;
     const graceSeconds = this.#options.databaseGraceSeconds ?? databaseGraceSeconds;
     if (this.#current.get(key)?.code === 'STORE_UNREACHABLE' && this.#database.awaySeconds < graceSeconds) return;
@@ -165,6 +171,14 @@ export class AgentFaultTracker {
         if (deliveries.every(({ status }) => status !== 'pending')) answered();
       }),
     );
+  }
+
+  /** One notice, which wakes nobody. An agent that stays near its limit is overloaded again and again. */
+  #noticeOverload(tell: () => string): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (this.#isOverloadNoticed || Math.abs(nowMs - this.#overloadNoticedAtMs) < renoticeIntervalMs) return;
+    [this.#isOverloadNoticed, this.#overloadNoticedAtMs] = [true, nowMs];
+    this.#alertOf(ownPageKey('overload')).page({ ...this.#noteOf('overload', tell), kind: 'notice' });
   }
 
   #alertOf(key: string): MemoryAlert {

@@ -1,3 +1,4 @@
+import { type Storm } from './incidents/storm.ts';
 import type { CauseLayer, ReportedCondition } from './conditions/condition.ts';
 import { allEngineConditionTypes, type EngineConditionCause } from './conditions/engine-condition-types.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
@@ -203,6 +204,10 @@ export interface Incident {
   readonly waitsFor?: IncidentId | null;
   /** The incidents that were merged into this one. Their pages and acknowledgements count as its own. */
   readonly mergedIds?: readonly IncidentId[];
+  /** Set if this incident is a storm. It then only sums up its faults, and has no plan that runs. */
+  readonly storm?: Storm;
+  /** Set if this is one fault of a storm. Front ends and pages then show the storm in its place. */
+  readonly stormId?: IncidentId;
 }
 
 /** Whether an incident is SEV1 or SEV2. Such an incident must always be handled by the agent or by on-call. */

@@ -271,6 +271,11 @@ export interface Plan {
   };
   readonly summary: Statement;
   readonly steps: readonly PlanStep[];
+  /**
+   * Set on the one request of a storm: the plans whose requests it stands for. It lists their steps for the approver, and
+   * never runs itself.
+   */
+  readonly parts?: readonly Pick<Plan, 'decisionId' | 'planHash'>[];
   /** Conditions checked before the plan and again after approval (CEL). */
   readonly checks: readonly string[];
   readonly verification: Verification;

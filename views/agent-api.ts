@@ -37,13 +37,14 @@ import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/explain-live.ts';
 export { afterRepairLines, isWorthKeeping } from '../agent/knowledge/briefing/after-repair.ts';
-export { continuingIncidentOf, isRequestIncident, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
+export { continuingIncidentOf, isRequestIncident, listedIncidents, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 export { incidentStartMs } from '../agent/knowledge/incident-start.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 export { activeMuteOf } from '../agent/knowledge/notifications.ts';
 export { recall, recallAll, recallSince } from '../agent/knowledge/recall.ts';
 export { parseKnowledge, serializeKnowledge } from '../agent/knowledge/snapshot.ts';
+export { runsInWaves } from '../agent/knowledge/storms.ts';
 export { compilePolicy } from '../agent/policy/policy-reader.ts';
 export { namespaceOfWorkload } from '../agent/policy/selector-subjects.ts';
 export type { Clock } from '../agent/ports.ts';

@@ -1,3 +1,4 @@
+import { runsInWaves } from '../agent/knowledge/storms.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
@@ -45,13 +46,13 @@ export interface ApprovalView {
   readonly isOnlyOffer?: true;
 }
 
-/** The approval requests still open at `nowMs`, sorted by earliest expiry. */
+/** The approval requests still open at `nowMs`, sorted by earliest expiry. A storm's request stands for those of its faults. */
 export function approvalsView(knowledge: Knowledge, nowMs: number): ApprovalView[] {
   return [...knowledge.decisions.values()]
     .flatMap((decision) => {
       const { approval } = decision;
       const open = approval !== null && approval.state === 'requested' && approval.expiresAtMs > nowMs;
-      if (!open) return [];
+      if (!open || runsInWaves(knowledge, decision.plan)) return [];
       const rollout = rolloutOfApproval(knowledge, decision.id);
       return {
         ...approvalView(decision, approval, nowMs),

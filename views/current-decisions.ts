@@ -1,3 +1,5 @@
+import { offeredRepairOf } from '../agent/knowledge/briefing/offers.ts';
+import { isPlanOfIncident, isStorm } from '../agent/knowledge/storms.ts';
 import { continuingIncidentOf, withMergedIds } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
@@ -11,8 +13,12 @@ const openStates: readonly DecisionState[] = ['acting', 'verifying', 'waiting-ap
  * The decisions to show for an incident: all open ones, with running plans first. If none is open, returns only the
  * latest one, preferring a playbook's plan or a plan that ran over an unused proposal.
  */
-export function currentDecisions({ decisions }: Knowledge, incidentId: IncidentId): Decision[] {
-  const all = [...decisions.values()].filter(({ plan }) => plan.incidentId === incidentId);
+export function currentDecisions(knowledge: Knowledge, incidentId: IncidentId): Decision[] {
+  const all = [...knowledge.decisions.values()].filter(({ plan }) => isPlanOfIncident(knowledge, plan, incidentId));
+  const storm = knowledge.incidents.get(incidentId);
+  // Without a request, one fault's plan shows what the agent does.
+  const ofFault = all.length === 0 && isStorm(storm) ? offeredRepairOf(knowledge, storm) : null;
+  if (ofFault !== null) return [ofFault];
   const ofRules = all.findLast(({ plan }) => !isProposal(plan));
   const candidates = [...(ofRules ? [ofRules] : []), ...all.filter(({ plan }) => isProposal(plan))];
   const open = openStates.flatMap((state) => candidates.filter((one) => decisionState(one) === state));

@@ -1,3 +1,4 @@
+import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import { isOpenedByPrediction } from '../agent/knowledge/calibration-cases.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { HistoricalAlert } from '../agent/ports.ts';
@@ -199,7 +200,7 @@ const isPage = ({ severity }: HistoricalAlert): boolean => severity === null || 
 export function historyReplayView(result: HistoryReplayResult): HistoryReplayView {
   const { knowledge, traces, alerts, kills, ...findings } = result;
   // An incident that was merged into another is reported as part of that one.
-  const all = [...knowledge.incidents.values()].filter(({ title }) => title.code !== 'part-of');
+  const all = listedIncidents(knowledge).filter(({ title }) => title.code !== 'part-of');
   const paired = all.flatMap((incident) => {
     const stats = traces.get(incident.id);
     if (stats === undefined) return [];

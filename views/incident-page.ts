@@ -43,7 +43,8 @@ function resolvedBefore(recent: Knowledge, before: string | undefined, count: nu
   for (let size = count; number > 0 && ids.length < count; size = Math.max(count - ids.length, 100)) {
     const batch = Array.from({ length: Math.min(size, number) }, () => incidentIdOfNumber(number--));
     knowledge = recallAll(knowledge, batch);
-    ids.push(...batch.filter((id) => knowledge.incidents.get(id)?.resolvedAtMs != null));
+    const found = batch.flatMap((id) => knowledge.incidents.get(id) ?? []);
+    ids.push(...found.flatMap(({ id, resolvedAtMs, stormId }) => (resolvedAtMs === null || stormId ? [] : id)));
   }
   return { knowledge, ids };
 }

@@ -1,3 +1,6 @@
+import { isPlanOfIncident } from '../agent/knowledge/storms.ts';
+import { type StormView, stormView } from './storm.ts';
+import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import { afterRepairLines } from '../agent/knowledge/briefing/after-repair.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
@@ -6,7 +9,7 @@ import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
 import { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
-import { recall } from '../agent/knowledge/recall.ts';
+import { recall, recallAll } from '../agent/knowledge/recall.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -87,6 +90,10 @@ export interface IncidentSummary {
   /** Null unless the incident's pages are muted. */
   readonly muted: MuteView | null;
   readonly decisionIds: readonly string[];
+  /** Set if the incident is a storm. */
+  readonly storm?: StormView;
+  /** Set if it is one fault of a storm. Lists show only the storm. */
+  readonly stormId?: IncidentId;
   /** What the language model found. It depends on the reader, so the front end adds it. */
   readonly investigation?: InvestigationView;
 }
@@ -140,7 +147,7 @@ export function incidentsView(
   isWanted: (incident: Incident) => boolean = () => true,
 ): IncidentSummary[] {
   const open = (incident: Incident) => (incident.resolvedAtMs === null ? 0 : 1);
-  return [...knowledge.incidents.values()]
+  return listedIncidents(knowledge)
     .filter(isWanted)
     .toSorted((a, b) => open(a) - open(b) || bySeverity(a, b) || b.openedAtMs - a.openedAtMs)
     .map((incident) => incidentSummary(knowledge, incident, nowMs));
@@ -160,7 +167,8 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     ...(condition && { object: condition.object, reason: condition.reason, summary: condition.summary }),
     ...(suspected && { suspected }),
   });
-  return renderForDisplay({
+  const storm = stormView(knowledge, incident);
+  const summary = renderForDisplay({
     id: incident.id,
     severity: incident.severity,
     state: incident.state,
@@ -179,15 +187,18 @@ function incidentSummary(knowledge: Knowledge, incident: Incident, nowMs: number
     notifications: notificationsView(knowledge, incident.id),
     muted: muteView(knowledge, incident, nowMs),
     decisionIds: incident.decisionIds,
+    ...(incident.stormId && { stormId: incident.stormId }),
   });
+  return storm === null ? summary : { ...summary, storm };
 }
 
 /** The view of one incident; null if the id is unknown. */
 export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): IncidentView | null {
-  const knowledge = recall(recent, id);
+  const recalled = recall(recent, id);
+  const knowledge = recallAll(recalled, recalled.incidents.get(id)?.storm?.faultIds ?? []);
   const incident = knowledge.incidents.get(id);
   if (incident === undefined) return null;
-  const decisions = [...knowledge.decisions.values()].filter((decision) => decision.plan.incidentId === id);
+  const decisions = [...knowledge.decisions.values()].filter(({ plan }) => isPlanOfIncident(knowledge, plan, id));
   const diagnosis = datedDiagnosis({ knowledge, nowMs }, recordedDiagnosisOf(knowledge, id)) ?? null;
   const summary = incidentSummary(knowledge, incident, nowMs);
   return renderForDisplay({

@@ -6,7 +6,7 @@ import {
   remediationBlocksOfDecision,
   remediationBlocksOfIncident,
 } from '../agent/knowledge/blocks.ts';
-import { externalSilenceOf, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
+import { externalSilenceOf, silencedUntilMs, listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { type Incident, isHighSeverity } from '../model/incident.ts';
@@ -41,7 +41,7 @@ export function itemsNeedingOperator(knowledge: Knowledge, nowMs: number): Atten
   const requests = approvalsView(knowledge, nowMs);
   const hasApprovalRequest = (id: IncidentId) =>
     requests.some((one) => one.incidentId === id && !knowledge.decisions.get(one.id)?.plan.proposal);
-  const open = [...knowledge.incidents.values()].filter(
+  const open = listedIncidents(knowledge).filter(
     (one) =>
       one.resolvedAtMs === null &&
       (isHighSeverity(one) || isBlockedBeforeLoss(knowledge, one) || isRemedyBlocked(knowledge, one)),

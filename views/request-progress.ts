@@ -29,8 +29,9 @@ export function requestProgressOf({
     title: `${id} ${stage === 'held' ? t`is approved, but cannot start yet` : decisionStateText({ state, plan })}: ${card?.title ?? ''}`,
     lines: lines.flatMap((line) => (line ? escapeForDisplay(line, 900) : [])),
   });
+  // The outcome of a storm's request counts its parts itself.
   const left = plan.steps.filter(
-    (step) => !actions.some(({ stepId, state }) => stepId === step.id && state !== 'refused'),
+    (step) => plan.parts === undefined && !actions.some(({ stepId, state }) => stepId === step.id && state !== 'refused'),
   );
   if (outcome !== null)
     return progress(

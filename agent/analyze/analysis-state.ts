@@ -1,3 +1,4 @@
+import { type ShedWork } from '../../model/alerts/load-shedding.ts';
 import type { OwnModel } from '../../model/prediction/own-model.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { SloStatus } from '../../model/telemetry/slo-status.ts';
@@ -45,6 +46,8 @@ import type { SignalTracks } from './signals/lifecycle.ts';
 
 /** All detector state that persists between ticks. Owned by the control loop. */
 export interface AnalysisState {
+  /** The work that is given up because the agent is overloaded. */
+  shed: readonly ShedWork[];
   readonly tracks: SignalTracks;
   /** Alerts that count as symptoms. They are kept apart, so that one that always fires holds back no detector. */
   readonly alertTracks: SignalTracks;
@@ -90,6 +93,7 @@ export interface AnalysisState {
 export function createAnalysis(own = new CustomModels()): AnalysisState {
   return {
     tracks: new Map(),
+    shed: [],
     alertTracks: new Map(),
     episodes: new Map(),
     known: new KnownInstances(),

@@ -1,3 +1,4 @@
+import { groupStorms } from './incidents/storms.ts';
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -150,8 +151,18 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
     nowMs,
     nextIncidentNumber: agent.knowledge.lastIncidentNumber + 1,
   });
-  log.note(...incidents, ...diagnoses);
+  log.note(...withStorms(agent, incidents, diagnoses.length > 0, nowMs), ...diagnoses);
   log.note(...acceptSteadyShifts(agent, agent.analysis.incidents, nowMs));
+}
+
+/** Adds the changes to storms. A fault that opens as part of one is never recorded without it. */
+function withStorms(agent: AnalysisScope, changed: readonly Incident[], hasDiagnoses: boolean, nowMs: number): Incident[] {
+  if (changed.length === 0 && !hasDiagnoses) return [];
+  const { knowledge, monitor, analysis } = agent;
+  const lastNumber = Math.max(knowledge.lastIncidentNumber, ...changed.map(({ id }) => Number(id.slice('INC-'.length))));
+  const ofStorms = groupStorms(analysis.incidents, { knowledge, monitor, nowMs }, lastNumber + 1);
+  const replacedIds = new Set(ofStorms.map(({ id }) => id));
+  return [...changed.filter(({ id }) => !replacedIds.has(id)), ...ofStorms];
 }
 
 /** Whether a plan has acted for an incident, or anyone has started a replica of its services or their dependencies. */

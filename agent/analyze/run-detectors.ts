@@ -321,7 +321,10 @@ function withTrustOfIndicator(context: AnalysisContext, statuses: readonly SloSt
 /** Updates the forecast models of all series and returns their forecasts along with those of resources. */
 function runForecasts(analysis: AnalysisState, context: AnalysisContext): Omit<AnalysisResult, 'changed' | 'slos'> {
   const { resources } = analysis;
-  const { records: models, keep: modelState } = updateForecasts(context, analysis.forecasts);
+  // The models catch up once the agent has the resources again.
+  const { records: models, keep: modelState } = analysis.shed.includes('forecasts')
+    ? { records: [], keep: null }
+    : updateForecasts(context, analysis.forecasts);
   const isDue = analysis.forecasts.shouldPersist && resources.sweptAtMs === context.nowMs;
   const keep = [
     ...(modelState === null ? [] : [modelState]),

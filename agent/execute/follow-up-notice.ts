@@ -113,12 +113,13 @@ export function followUpNotice(
   expectsPage: boolean,
 ): AgentNotification | null {
   const { knowledge } = scope;
-  const isPaged = pagesOfIncident(knowledge, incident.id).length > 0;
-  if (isPaged && writtenOfferOf(knowledge, incident) !== null) return null;
+  const isPaged = [incident.id, ...(incident.storm?.faultIds ?? [])].some((id) => pagesOfIncident(knowledge, id).length > 0);
+  if (pagesOfIncident(knowledge, incident.id).length > 0 && writtenOfferOf(knowledge, incident) !== null) return null;
   const isSent = ({ name }: News) =>
     knowledge.notifications.get(incident.id)?.some(({ note }) => note.key?.endsWith(`${incident.openedAtMs}-${name}`));
   const news = [
     waitingRepairNews(scope, incident, isPaged, expectsPage),
+    isPaged ? stormNews(knowledge, incident) : null,
     expiryNews(knowledge, incident),
     isPaged ? causeNews(scope, incident) : null,
   ].find((one) => one !== null && !isSent(one));
@@ -157,6 +158,12 @@ function waitingRepairNews(
     decision,
     next: approvalLines(knowledge, decision),
   };
+}
+
+/** Whoever was paged for one fault must hear that it has turned out to be a part of a storm. */
+function stormNews({ notifications }: Knowledge, { id, storm, state }: Incident): News | null {
+  if (storm === undefined || notifications.has(id) || state === 'planned') return null;
+  return { name: 'storm', title: templated(phrase('More has failed; see {0}'), id), decision: null, next: [] };
 }
 
 function expiryNews(knowledge: Knowledge, { id }: Incident): News | null {

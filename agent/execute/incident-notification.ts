@@ -1,3 +1,4 @@
+import { decidingFaultOf, decisionsOfStorm, isStorm, partsOf } from '../knowledge/storms.ts';
 import type { Incident } from '../../model/incident.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -72,6 +73,8 @@ function resolutionLines(knowledge: Knowledge, incident: Incident, resolvedAtMs:
 
 /** What repaired an incident. An incident can be resolved before its repair has been verified, and the text says so. */
 function describeEnding(knowledge: Knowledge, incident: Incident): Statement {
+  const repaired = isStorm(incident) ? decisionsOfStorm(knowledge, incident.id).filter(({ actions }) => actions.size > 0) : [];
+  if (repaired.length > 0) return templated(phrase('The agent ran {0} repair(s) for its faults.'), repaired.length);
   const manual = manualRepairOf(knowledge, incident);
   if (manual) return templated(phrase('Last change by an operator: {0}'), manual.text);
   const last = incident.decisionIds
@@ -93,7 +96,7 @@ function describeOpenIncident(scope: PageScope, incident: Incident, block: Remed
   const decision = offeredRepairOf(knowledge, incident);
   const exhaustions = exhaustionsOfIncident(knowledge, incident);
   const advice = modelAnswerOf(knowledge, incident.id) ? undefined : exhaustions[0]?.exhaustion.advice;
-  const status = decision ? repairStatusLines(knowledge, decision, nowMs) : noRepairLines(knowledge, incident, block);
+  const status = decision ? repairStatusLines(knowledge, decision, nowMs) : noRepairLines(knowledge, (isStorm(incident) && decidingFaultOf(knowledge, incident)) || incident, block);
   return describeIncidentForPage(scope, incident, nowMs, {
     decision,
     next: advice ? [...status, advice] : status,
@@ -104,7 +107,7 @@ function describeOpenIncident(scope: PageScope, incident: Incident, block: Remed
 /** What becomes of the repair that the page has described. */
 function repairStatusLines(knowledge: Knowledge, decision: Decision, nowMs: number): Statement[] {
   if (decision.approval?.state === 'requested') return approvalLines(knowledge, decision);
-  if (decision.actions.size > 0)
+  if ([decision, ...partsOf(knowledge, decision.plan)].some(({ actions }) => actions.size > 0))
     return [templated(phrase('Nothing yet. The agent is running this repair, and checks whether it helps.'))];
   const [block] = remediationBlocksOfDecision(decision, nowMs);
   if (block?.code === 'GUARD_NOT_DUE' || (block === undefined && decision.plan.waits))

@@ -1,3 +1,4 @@
+import { leadFaultOf } from '../knowledge/storms.ts';
 import { fixStatements, objectStatement } from '../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
@@ -8,7 +9,7 @@ import { sum } from '../../model/statistics.ts';
 import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
 import { impactsMax } from '../knowledge/briefing/briefing.ts';
-import { inOwnersNames, summarizeFault } from '../knowledge/briefing/summary.ts';
+import { inOwnersNames, summarizeFault, type FaultSummary } from '../knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
 import { applicationsOfIncident, withoutWorkOfOthers } from '../knowledge/briefing/work-impacts.ts';
 import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
@@ -57,9 +58,10 @@ export function describeIncidentForPage(
   const short = workloadImpacts(monitor.inventory, signals)
     .slice(0, Math.max(1, impactsMax - 1 - lost.length))
     .map(({ title, detail }) => statement('about', { what: title, why: detail }));
-  const logLines = logLinesOfIncident(scope, incident).map((line) => ({ ...line, source: line.entity.id }));
+  // A storm's page may go to one team, so it quotes no log of another.
+  const logLines = logLinesOfIncident(scope, leadFaultOf(knowledge, incident)).map((line) => ({ ...line, source: line.entity.id }));
   const subject = { incident, decision, cause, applications, impacts: [...lost, ...short], logLines };
-  const summary = summarizeFault({ knowledge, inventory, nowMs }, subject);
+  const summary = withinPage(summarizeFault({ knowledge, inventory, nowMs }, subject), decision);
   if (predicted.length > 0 && predictedCauses.includes(cause?.kind ?? ''))
     return summaryLines(summaryRows({ ...summary, evidence: [], sinceMs: null }, next));
   const lines = summaryLines(summaryRows(summary, next, nowMs));
@@ -69,6 +71,18 @@ export function describeIncidentForPage(
   const named = (line: Statement) => inOwnersNames(line, summary);
   const ofCause = cause ? describeCauseForPage(cause, monitor) : describeSharedFailureTraits(incident.entity, monitor);
   return withDetailsThatFit(lines, summary.moreEvidence.map(named), ofCause.map(named));
+}
+
+const stormLinesMax = 3;
+
+/** A storm's request may have a danger for each of its parts, and a pager would cut off the rest. Its card shows them all. */
+function withinPage(summary: FaultSummary, decision: Decision | null): FaultSummary {
+  if (decision?.plan.parts === undefined || summary.repair === null) return summary;
+  const some = (lines: readonly Statement[]) =>
+    lines.length <= stormLinesMax
+      ? lines
+      : [...lines.slice(0, stormLinesMax), templated(phrase('{0} more; read them with: {1}'), lines.length - stormLinesMax, `homeostat why ${decision.id}`)];
+  return { ...summary, dangers: some(summary.dangers), repair: { ...summary.repair, downtime: some(summary.repair.downtime) } };
 }
 
 /** A phone shows about 1,000 characters at once. The commands that end a page take the rest. */

@@ -161,7 +161,7 @@ export function leavesPageToRule(
 function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   const { approval, outcome, intendedAtMs } = lastDecision(knowledge, incident) ?? {};
   if (approval?.state !== 'approved' || intendedAtMs === undefined) return false;
-  if (!raisedPages(knowledge, incident.id).some(({ severity }) => severity <= incident.severity)) return false;
+  if (!raisedPages(knowledge, incident.stormId ?? incident.id).some(({ severity }) => severity <= incident.severity)) return false;
   if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unhandledMsMax;
   return Math.abs(nowMs - Math.min(...intendedAtMs.values())) < approvedRepairMsMax;
 }
@@ -213,7 +213,7 @@ function isRefusedForGood(knowledge: Knowledge, incident: Incident, nowMs: numbe
 const needsApprover = (decision: Decision | null | undefined): boolean =>
   decision?.approval?.state === 'requested' && decision.verdict?.dangers !== undefined;
 
-function repairsOnProof({ knowledge, guard: { policy, mode = policy.mode, stop } }: PagingRuleScope): boolean {
+export function repairsOnProof({ knowledge, guard: { policy, mode = policy.mode, stop } }: PagingRuleScope): boolean {
   if (stop || knowledge.paused !== null || (mode !== 'guarded' && mode !== 'autonomous')) return false;
   return policy.rules.some(({ effect, evidence }) => effect === 'auto' && evidence === 'proven');
 }

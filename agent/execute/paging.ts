@@ -1,3 +1,7 @@
+import { liveStorms } from '../storms/follow-storms.ts';
+import { stormRepairNotice } from './storm-notice.ts';
+import { reasonToPageStorm } from './storm-paging.ts';
+import { isStorm, openFaultsOfStorm, stormOf } from '../knowledge/storms.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { causeTraits, type Incident, isHighSeverity } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -15,12 +19,7 @@ import {
 } from '../knowledge/blocks.ts';
 import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import { inPlainWords } from '../knowledge/briefing/plain-words.ts';
-import {
-  continuingIncidentOf,
-  externalSilenceOf,
-  isMutedOrSilenced,
-  openIncidents,
-} from '../knowledge/incident-queries.ts';
+import { continuingIncidentOf, externalSilenceOf, isMutedOrSilenced, openIncidents, openListedIncidents } from '../knowledge/incident-queries.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
@@ -60,6 +59,8 @@ export interface PagingState {
   readonly attention: Map<IncidentId, PagingStatus>;
   /** When active alerts were last re-sent to the receivers. */
   alertsRenewedAtMs: number;
+  /** When the unattended repairs of each live storm were last reported. */
+  repairsToldAtMs?: ReadonlyMap<IncidentId, number>;
   firstStepAtMs?: number;
 }
 
@@ -78,19 +79,20 @@ interface PagingScope extends PagingRuleScope, Pick<PageScope, 'pushed'> {
 export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inputs: readonly CoreInput[]): void {
   agent.calls.firstStepAtMs ??= nowMs;
   for (const input of inputs) if (input.type === 'taken') recordPagerAcknowledgement(agent, log, nowMs, input);
-  for (const incident of openIncidents(agent.knowledge)) {
+  for (const incident of openListedIncidents(agent.knowledge)) {
     if (!pageIfDue(agent, log, incident, nowMs)) reportExhaustion(agent, log, incident, nowMs);
     reportNews(agent, log, incident, nowMs);
     reportBlindSpot(agent, log, incident, nowMs);
     reportWarning(agent, log, incident, nowMs);
   }
+  reportStormRepairs(agent, log, nowMs);
   dropResolved(agent, log, nowMs);
   renewAlerts(agent, log, nowMs);
 }
 
 /** The open incidents about which a playbook of the owner's may page now. */
 export function incidentsOpenToPlaybookPages(agent: PagingRuleScope, nowMs: number): Set<IncidentId> {
-  const mayPage = (incident: Incident) => reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
+  const mayPage = (incident: Incident) => incident.stormId === undefined && reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
   return new Set(openIncidents(agent.knowledge).flatMap((incident) => (mayPage(incident) ? incident.id : [])));
 }
 
@@ -135,20 +137,23 @@ export function pageAfterAction(
   agent: PagingScope,
   notification: AgentNotification,
   nowMs: number,
+  log?: StepLog,
 ): AgentNotification | null {
   if (notification.incidentId === noIncident) return { ...notification, incidentId: null };
-  const incident =
-    notification.incidentId === null ? undefined : agent.knowledge.incidents.get(notification.incidentId);
-  if (incident === undefined) return notification;
-  if (activeMuteOf(agent.knowledge, incident.id, nowMs) !== null) return null;
-  const mayBeRemediated = leavesPageToRule(agent, incident, notification);
-  const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, incident.id, nowMs) !== null;
+  const fault = notification.incidentId === null ? undefined : agent.knowledge.incidents.get(notification.incidentId);
+  if (fault === undefined) return notification;
+  const incident = stormOf(agent.knowledge, fault.id) ?? fault;
+  if ([fault, incident].some(({ id }) => activeMuteOf(agent.knowledge, id, nowMs) !== null)) return null;
+  const mayBeRemediated = leavesPageToRule(agent, fault, notification);
+  const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, fault.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
   // The reader may have had no page about this incident, so the page says what fails before what became of the action.
   const next = [notification.title, ...notification.text].map(inPlainWords);
   const text = incident.resolvedAtMs === null ? describeIncidentForPage(agent, incident, nowMs, { next }) : next;
-  const page = { ...notification, title: pageTitleOf(agent, incident), text };
-  const due = toEscalationPage(agent, page, incident, nowMs);
+  const page = { ...notification, incidentId: incident.id, title: pageTitleOf(agent, incident), text };
+  // The plans of a wave end in the same step.
+  const isTold = incident !== fault && log !== undefined && isPageRaised(log, incident);
+  const due = isTold ? null : toEscalationPage(agent, page, incident, nowMs);
   // Whoever has had a page, or has acknowledged one, does not know yet that a change could not be taken back.
   const outcome = notification.decisionId && agent.knowledge.decisions.get(notification.decisionId)?.outcome;
   return (
@@ -184,18 +189,27 @@ const urgentReasons = {
 const isPageRaised = ({ requests }: StepLog, { id }: Incident): boolean =>
   requests.some((sent) => sent.type === 'notify' && sent.note.incidentId === id && sent.note.rung);
 
-/** @returns whether it paged */
-function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
+/** Asks the paging rule, and keeps track of how long the incident has been unhandled. */
+function currentReasonOf(agent: PagingScope, incident: Incident, nowMs: number): ReturnType<typeof reasonToPage> {
   const { knowledge, calls } = agent;
   const status = pagingStatusOf(agent, incident);
+  calls.attention.set(incident.id, status);
+  if (isStorm(incident))
+    return reasonToPageStorm(agent, incident, { nowMs, status, reasonOf: (fault) => currentReasonOf(agent, fault, nowMs) });
   const isMuted = isMutedOrSilenced(knowledge, incident.id, nowMs);
   const isAlone = !isMuted && isUnhandled(agent, incident, nowMs);
   status.aloneSinceMs = isAlone ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
-  calls.attention.set(incident.id, status);
   const ledMs = Math.abs(nowMs - (calls.firstStepAtMs ?? nowMs));
   const unhandledMs = nowMs - (status.aloneSinceMs ?? nowMs);
-  const why = reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
+  return reasonToPage(agent, incident, { nowMs, ledMs, unhandledMs });
+}
+
+/** @returns whether it paged */
+function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): boolean {
+  const { knowledge } = agent;
+  const why = currentReasonOf(agent, incident, nowMs);
   if (why === null) return false;
+  const status = pagingStatusOf(agent, incident);
   if (isPageRaised(log, incident)) return true;
   // Give a recent acknowledgement time to take effect before paging again. If the clock was set back, it need not be
   // the one with the latest date.
@@ -278,6 +292,17 @@ function reportNews(agent: PagingScope, log: StepLog, incident: Incident, nowMs:
   status.announced = note.key;
 }
 
+function reportStormRepairs({ knowledge, calls }: PagingScope, log: StepLog, nowMs: number): void {
+  const toldAtMs = new Map<IncidentId, number>();
+  for (const storm of liveStorms(knowledge, nowMs)) {
+    const lastAtMs = calls.repairsToldAtMs?.get(storm.id) ?? 0;
+    const note = stormRepairNotice(knowledge, storm, lastAtMs, nowMs);
+    if (note !== null) log.requests.push({ type: 'notify', note });
+    toldAtMs.set(storm.id, note === null ? lastAtMs : nowMs);
+  }
+  calls.repairsToldAtMs = toldAtMs;
+}
+
 function reportBlindSpot(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
   const status = pagingStatusOf(agent, incident);
   const note = status.isBlindSpotTold ? null : blindSpotNotice(agent.knowledge, incident, nowMs);
@@ -288,8 +313,11 @@ function reportBlindSpot(agent: PagingScope, log: StepLog, incident: Incident, n
 
 /** Sends the notice or the page that the time left of a resource calls for. */
 function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
-  const news = exhaustionNewsOf(agent, incident, pagingStatusOf(agent, incident), nowMs);
-  if (news === null || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
+  const faults = isStorm(incident) ? openFaultsOfStorm(agent.knowledge, incident) : [incident];
+  const all = faults.flatMap((fault) => exhaustionNewsOf(agent, fault, pagingStatusOf(agent, fault), nowMs) ?? []);
+  const isTold = isStorm(incident) && (pagingStatusOf(agent, incident).isNoticeSent || agent.knowledge.notifications.has(incident.id));
+  const news = all.find(({ kind }) => kind !== 'notice') ?? (isTold ? undefined : all[0]);
+  if (news === undefined || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
   const note = () => incidentNotification(agent, incident, news.block, nowMs);
   if (news.kind === 'notice') {
     pagingStatusOf(agent, incident).isNoticeSent = true;
@@ -322,6 +350,7 @@ function dropResolved({ calls: { attention }, knowledge }: PagingScope, log: Ste
     attention.delete(id);
     if (
       incident?.severity !== 1 ||
+      incident.stormId !== undefined ||
       raisedPages(knowledge, id).some(isHighSeverity) ||
       isMutedOrSilenced(knowledge, id, nowMs)
     )
@@ -370,11 +399,13 @@ function renewAlerts(agent: PagingScope, log: StepLog, nowMs: number): void {
 /**
  * Builds one alert for each paged incident that is still open, and an ended one for each that has just been resolved after
  * a page or a notice. A merge does not end a fault, so the alert of a merged incident lasts as long as the other incident.
+ * That of a storm's fault lasts as long as the storm.
  */
 function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] {
   const { knowledge } = agent;
   return [...new Set([...knowledge.calls.keys(), ...knowledge.notifications.keys()])].flatMap((id) => {
-    const incident = continuingIncidentOf(knowledge, id);
+    const continuing = continuingIncidentOf(knowledge, id);
+    const incident = (continuing && stormOf(knowledge, continuing.id)) ?? continuing;
     const endedAtMs = incident?.resolvedAtMs ?? null;
     if (incident === undefined || (endedAtMs !== null && nowMs - endedAtMs > resolveWindowMs)) return [];
     const wasPaged = knowledge.calls.has(id) || pagesOfIncident(knowledge, id).length > 0;

@@ -1,3 +1,4 @@
+import { runsInWaves } from '../knowledge/storms.ts';
 import type { Action } from '../../model/action.ts';
 import { type ActionSpec, actionDoes, actionEntryOf, settingsOf } from '../../model/actions.ts';
 import { describeFieldSource } from '../../model/changes/describe-field-source.ts';
@@ -51,6 +52,8 @@ interface UnattendedChange {
 export function unattendedNotices(knowledge: Knowledge, { decisionId, incidentId }: Outcome): CoreRequest[] {
   const decision = knowledge.decisions.get(decisionId);
   if (decision === undefined || !isUnattendedChange(decision)) return [];
+  // The repair of a storm has one notice.
+  if (runsInWaves(knowledge, decision.plan)) return [];
   // A block has had its notice already.
   if (changesMadeBy(decision).every(({ spec }) => settingsOf(spec).block)) return [];
   const { does, diff, result, takeBack, commands, atSource } = describeUnattendedChange(knowledge, decision);

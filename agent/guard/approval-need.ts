@@ -64,7 +64,7 @@ export function isApprovalValid(
   policy: Policy,
   startingAtMs: number | null,
 ): boolean {
-  const grantedAtMs = Math.max(...approval.answers.map((answer) => answer.atMs));
+  const grantedAtMs = Math.max(approval.keptAtMs ?? -Infinity, ...approval.answers.map((answer) => answer.atMs));
   const isTimely =
     startingAtMs === null || startingAtMs - grantedAtMs < Math.min(need.expiresMs, approval.need.expiresMs);
   return isTimely && !isOwnRequest(approval, policy) && hasEnoughApprovals(approval.answers, need, policy);

@@ -40,6 +40,12 @@ function lateRefusalOf(agent: AgentStateForGuard, { plan, approval }: Decision, 
   return why && statement('approval-unused', { why });
 }
 
+/** A request or an approval from before a wave failed is made again, with that failure on its card. */
+function waveFailureOf({ verdict, actions }: Decision): Statement | undefined {
+  const check = verdict?.checks.find(({ code, effect }) => code === 'GUARD_WAVE_FAILED' && effect === 'deny');
+  return check && actions.size === 0 ? statement('approval-unused', { why: check.why }) : undefined;
+}
+
 /**
  * Expires an unanswered approval request, or withdraws it if the cluster state that the plan depends on has changed.
  */
@@ -51,6 +57,7 @@ export function refreshApproval(agent: AgentStateForGuard, log: StepLog, decisio
   const why =
     change ??
     decision.verdict?.checks.find(({ code }) => code === 'GUARD_NEW_CONSEQUENCE')?.why ??
+    waveFailureOf(decision) ??
     lateRefusalOf(agent, decision, nowMs);
   const next = why === undefined ? expireApproval(approval, nowMs) : withdrawApproval(approval, nowMs, why);
   if (next !== approval) log.note(next);

@@ -1,3 +1,4 @@
+import { withoutWaitForWave } from './limits/waves.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import { isPatchRollback } from '../../model/plan.ts';
 import type { Approval } from '../../model/plans/approval.ts';
@@ -90,7 +91,8 @@ function decide(input: HypotheticalGuardInput): Verdict {
   const results = evaluatePolicyRules(context);
   const ofTeams = domainsOf(context).flatMap((domain) => teamPolicyChecks(domain, context, limits));
   const settled = applyModeAndApproval(context, [...limits, ...results.checks, ...ofTeams, ...ofPlatform], results);
-  return verdictFromChecks(context, withoutWaitForApprovers(context, settled), approvalNeedOf(context, results));
+  const due = withoutWaitForWave(withoutWaitForApprovers(context, settled));
+  return verdictFromChecks(context, due, approvalNeedOf(context, results));
 }
 
 /**

@@ -4,7 +4,7 @@ import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
 import { isBlindSpot, isBlindSpotOverdue } from '../knowledge/blind-spots.ts';
-import { withMergedIds } from '../knowledge/incident-queries.ts';
+import { withPartIds } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { pagesOfIncident } from '../knowledge/notifications.ts';
 import type { Policy } from '../policy/policy.ts';
@@ -83,7 +83,7 @@ export function raisedPages(knowledge: Knowledge, id: IncidentId): RaisedPage[] 
     const mergedAtMs = knowledge.incidents.get(one)?.resolvedAtMs ?? Number.POSITIVE_INFINITY;
     return ownPages(knowledge, one).filter(({ atMs }) => one === id || (atMs >= fromMs && atMs <= mergedAtMs));
   };
-  return withMergedIds(knowledge, id)
+  return withPartIds(knowledge, id)
     .flatMap(pagesOf)
     .toSorted((a, b) => a.atMs - b.atMs);
 }

@@ -1,3 +1,4 @@
+import { type Wave } from './waves.ts';
 import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
@@ -89,6 +90,10 @@ export interface ClusterFacts {
   /** Actions of the last 24 hours that the engine refused, oldest first. Used to delay retries. */
   readonly refusals?: readonly ActionHistoryEntry[];
   readonly rollout?: RolloutFacts;
+  /** Set if the plan is a part of a storm's repair, and has not begun. */
+  readonly wave?: Wave | undefined;
+  /** The storm that an incident is part of. */
+  readonly stormIdOf?: (id: IncidentId) => IncidentId | undefined;
   readonly slos: readonly SloStatus[];
   readonly paused: Statement | null;
   readonly stop: string | null;

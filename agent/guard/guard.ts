@@ -1,3 +1,4 @@
+import { stormFacts } from './waves.ts';
 import { ownPageKey } from '../../model/alerts/own-problem.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { FleetUpdate } from '../../model/cluster/fleet.ts';
@@ -213,6 +214,7 @@ function clusterFacts(agent: AgentStateForGuard, plan: Plan, nowMs: number): Clu
       agent.executions.has(plan.decisionId) ? undefined : agent.guard.preflights.resultOf(monitor, action),
     ...breakers(agent),
     ...rolloutFacts(knowledge, plan),
+    ...stormFacts(agent, plan),
     ...(inventory.nodeGroups && nodeSourceFacts(monitor, unreachableSourceNames(agent, plan, nowMs))),
     suspectNodes: () => suspectNodesOf(knowledge, agent.guard.policy, inventory, nowMs),
     hostsBeingPatched: hostsBeingPatched(knowledge),

@@ -1,3 +1,4 @@
+import { checkWaves } from './limits/waves.ts';
 import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
@@ -233,6 +234,7 @@ export const limitTable: readonly Limit[] = [
   },
   { name: 'limits.needs', check: checkDependenciesUp, ifWritten: 'passes', binds: newChanges },
   { name: 'limits.recovery', check: checkRecoveryPace, binds: newChanges, override: 'recovery' },
+  { name: 'waves', check: checkWaves, binds: ['remediation'], ownPolicyOnly: true },
   { name: 'limits.orderlyStop', check: checkDeliberateShutdown, binds: newChanges },
   {
     name: 'limits.errorBudget',

@@ -1,4 +1,6 @@
 import type { Incident } from '../../model/incident.ts';
+import { type IncidentId } from '../../model/entity.ts';
+import { stormOf } from '../knowledge/storms.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
@@ -39,7 +41,10 @@ export function isFirstChoice(knowledge: Knowledge, plan: Plan, topology: Topolo
     ? first && choice && carriesOut(choice, first, topology)
     : choice && isChosenByModel(plan);
   if (isModelsFirst) return met(phrase('it is the first choice of the language model'));
-  if (first !== undefined || !isChosenByRules(plan))
+  // The model is asked about one fault of a storm. On the others, only the same kind of action is tried.
+  const [ofStorm] = repliesInStorm(knowledge, plan.incidentId).at(-1)?.choices ?? [];
+  const differsFromStorm = ofStorm !== undefined && ofStorm.action !== choice?.action;
+  if (first !== undefined || differsFromStorm || !isChosenByRules(plan))
     return unmet(phrase('it is not the first choice of the language model'));
   if (isGuess(plan) || chooserOf(plan) === 'sighting') return unmet(phrase('it is a guess'));
   return isDecided
@@ -81,7 +86,22 @@ export function riskNamedByModel(
         other.workloadIds?.some((id) => own.workloadIds?.includes(id)),
     );
   const risks = [own, ...others].map(({ id }) => riskIn(mergedRepliesOf(knowledge, id), plan, topology));
-  return risks.find(Boolean) ?? rememberedRiskOf(knowledge, plan, topology);
+  return risks.find(Boolean) ?? riskInStorm(knowledge, plan) ?? rememberedRiskOf(knowledge, plan, topology);
+}
+
+/** The model's replies about the other faults of an incident's storm, oldest first. */
+function repliesInStorm(knowledge: Knowledge, id: IncidentId): ModelAdvice[] {
+  const askedIds = stormOf(knowledge, id)?.storm.faultIds.filter((one) => one !== id && knowledge.drafts.has(one)) ?? [];
+  return askedIds.flatMap((one) => repliesOf(knowledge, one)).sort((a, b) => a.atMs - b.atMs);
+}
+
+/** What the model says against an action on one fault of a storm holds for all, since it is not asked about each. */
+function riskInStorm(knowledge: Knowledge, { incidentId, choice }: Plan): Statement | undefined {
+  const replies = repliesInStorm(knowledge, incidentId);
+  if (replies.some(({ namesRisk }) => namesRisk)) return templated(riskNotes.ofFault);
+  const isSameKind = ({ action }: MenuChoice) => action === choice?.action && action !== 'start';
+  const isRuledOut = replies.some(({ choices, ruledOut }) => ruledOut.some(isSameKind) && !choices.some(isSameKind));
+  return isRuledOut ? templated(phrase('the language model expects it to do harm')) : undefined;
 }
 
 /** A later reply does not take a risk back. It takes back only a harmful entry, and only by choosing it. */

@@ -1,3 +1,4 @@
+import { withStormId } from '../knowledge/storms.ts';
 import type { LiveGroups } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Operator } from '../../model/plans/approval.ts';
@@ -21,13 +22,14 @@ export function overridableLimitOf({ name }: Pick<GuardCheck, 'name'>): Overrida
 
 /** The unexpired overrides for an incident; the latest for each limit wins. */
 export function activeLimitOverrides(
-  { controls }: Pick<Knowledge, 'controls'>,
+  knowledge: Pick<Knowledge, 'controls'> & Partial<Pick<Knowledge, 'incidents'>>,
   id: IncidentId,
   nowMs: number,
 ): ReadonlyMap<OverridableLimit, LimitOverride> {
   const lifted = new Map<OverridableLimit, LimitOverride>();
-  for (const { event, incidentId, person, untilMs, atMs, limits = [] } of controls) {
-    if (event !== 'overridden' || incidentId !== id || person === null || untilMs === null) continue;
+  const ids = withStormId(knowledge, id);
+  for (const { event, incidentId, person, untilMs, atMs, limits = [] } of knowledge.controls) {
+    if (event !== 'overridden' || !ids.some((one) => one === incidentId) || person === null || untilMs === null) continue;
     // Setting the clock back must not extend an override.
     if (nowMs < atMs || nowMs >= untilMs) continue;
     for (const limit of limits) lifted.set(limit as OverridableLimit, { by: person.id, untilMs });

@@ -1,6 +1,6 @@
 import type { IncidentId } from '../../model/entity.ts';
 import type { ControlRecord } from '../../model/record.ts';
-import { withMergedIds } from './incident-queries.ts';
+import { withPartIds } from './incident-queries.ts';
 import type { Knowledge } from './knowledge.ts';
 
 /** An operator action that shows awareness of an incident. */
@@ -23,13 +23,13 @@ const acknowledgingEvents: Readonly<Partial<Record<ControlRecord['event'], Pick<
   muted: { handsBack: true },
 };
 
-/** All acknowledgements of an incident, oldest first. Those of a merged incident count unless it was less severe. */
+/** All acknowledgements of an incident, oldest first. Those of a merged incident or of a storm's fault count unless it was less severe. */
 export function acknowledgementsOf(
   { controls, incidents, decisions }: Pick<Knowledge, 'controls' | 'incidents' | 'decisions'>,
   id: IncidentId,
 ): Acknowledgement[] {
   const severityOf = (own: IncidentId) => incidents.get(own)?.severity ?? 4;
-  const ids = withMergedIds({ incidents }, id).filter((own) => severityOf(own) <= severityOf(id));
+  const ids = withPartIds({ incidents }, id).filter((own) => severityOf(own) <= severityOf(id));
   const fromControls = controls.flatMap(({ incidentId, event, person, atMs }) => {
     const effect =
       incidentId != null && ids.includes(incidentId) && person !== null ? acknowledgingEvents[event] : undefined;

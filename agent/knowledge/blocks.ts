@@ -1,3 +1,4 @@
+import { decidingFaultOf, isStorm } from './storms.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { lastingBlocksFirst } from '../../model/plans/lasting-blocks.ts';
@@ -44,6 +45,10 @@ export function remediationBlocksOfIncident(
   incident: Incident,
   nowMs: number,
 ): readonly RemediationBlock[] {
+  if (isStorm(incident) && incident.state !== 'waiting-approval') {
+    const fault = decidingFaultOf(knowledge, incident);
+    return fault === undefined ? [] : remediationBlocksOfIncident(knowledge, fault, nowMs);
+  }
   const decision = lastDecision(knowledge, incident);
   if (incident.pendingRecovery !== undefined && incident.state !== 'verifying')
     return singleBlock('recovery', 'RECOVERY_PENDING', incident.pendingRecovery);
@@ -103,6 +108,7 @@ export function countedRepairAtMs(knowledge: Knowledge, incident: Incident): num
 /** Whether an override would let the incident's blocked plan go ahead. Front ends offer one only then. */
 export function canOverrideIncident(knowledge: Knowledge, id: Incident['id']): boolean {
   const incident = knowledge.incidents.get(id);
+  if (isStorm(incident)) return incident.storm.faultIds.some((one) => canOverrideIncident(knowledge, one));
   const decision = incident === undefined ? null : lastDecision(knowledge, incident);
   return decision?.verdict?.canBeOverridden === true && remediationBlocksOfDecision(decision).length > 0;
 }
@@ -145,7 +151,7 @@ function aged({ why, retryAfterMs }: GuardCheck, sinceMs: number): Statement {
 /** A denial that ends within this time is only a wait. */
 const waitMsMax = 60_000;
 /** Denials that end once another plan has finished, once the fault has lasted long enough, or once the plan is due. */
-const waits: readonly (ReasonCode | null)[] = ['GUARD_IN_FLIGHT', 'GUARD_NEEDS', 'GUARD_HOLD_DOWN', 'GUARD_NOT_DUE'];
+const waits: readonly (ReasonCode | null)[] = ['GUARD_IN_FLIGHT', 'GUARD_NEXT_WAVE', 'GUARD_NEEDS', 'GUARD_HOLD_DOWN', 'GUARD_NOT_DUE'];
 
 /** Whether a plan was rejected by an approver, or denied for more than a short wait. */
 export function isDecisionBlocked({

@@ -1,3 +1,4 @@
+import { faultsOfStorm, isStorm } from './storms.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -31,7 +32,8 @@ export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boo
 
 /** The attempts of an incident, oldest first. */
 export function attemptsFor(knowledge: Knowledge, incident: Incident): Attempt[] {
-  const ofAgent = incident.decisionIds.flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfAttempt);
+  const faults = isStorm(incident) ? faultsOfStorm(knowledge, incident) : [incident];
+  const ofAgent = faults.flatMap(({ decisionIds }) => decisionIds).flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfAttempt);
   const changes = changesDuring(knowledge, incident);
   const ofPeople = changes.map(({ atMs, kind, entity }): Attempt => {
     // Several replicas are changed one after the other; anything else that follows may have been the cure.

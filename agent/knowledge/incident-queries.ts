@@ -1,12 +1,25 @@
+import { withStormId } from './storms.ts';
 import type { AlertSilence, FiredAlert } from '../../model/alerts/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { activeMuteOf } from './notifications.ts';
 
-/** The unresolved incidents, most severe first. */
-export function openIncidents({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] {
-  return [...incidents.values()]
+/** The unresolved faults, most severe first. Those of a storm are there one by one, and the storm itself is not. */
+export const openIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] =>
+  openAmong(incidents.values().filter(({ storm }) => storm === undefined));
+
+/** The incidents as operators see them, oldest first: a storm stands for its faults. */
+export const listedIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] => [
+  ...incidents.values().filter(({ stormId }) => stormId === undefined),
+];
+
+/** The unresolved ones of those, most severe first. */
+export const openListedIncidents = (knowledge: Pick<Knowledge, 'incidents'>): Incident[] =>
+  openAmong(listedIncidents(knowledge));
+
+function openAmong(incidents: Iterable<Incident>): Incident[] {
+  return [...incidents]
     .filter((incident) => incident.resolvedAtMs === null)
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs || (a.id < b.id ? -1 : 1));
 }
@@ -31,6 +44,10 @@ export const withMergedIds = ({ incidents }: Pick<Knowledge, 'incidents'>, id: I
   ...(incidents.get(id)?.mergedIds ?? []),
 ];
 
+/** Those ids, and for a storm the ids of its faults. A page that went out before the storm was seen counts as its own. */
+export const withPartIds = (knowledge: Pick<Knowledge, 'incidents'>, id: IncidentId): IncidentId[] =>
+  [id, ...(knowledge.incidents.get(id)?.storm?.faultIds ?? [])].flatMap((one) => withMergedIds(knowledge, one));
+
 /** Whether an incident still has a raised signal or a pending recovery. If not, it is only waiting to be closed. */
 export function isIncidentStillUnhealthy({ signals }: Knowledge, { signalIds, pendingRecovery }: Incident): boolean {
   return pendingRecovery !== undefined || signalIds.some((id) => signals.has(id));
@@ -53,8 +70,9 @@ export function externalSilenceOf({ contexts }: Knowledge, incidentId: IncidentI
  * wins.
  */
 export function silencedUntilMs(knowledge: Knowledge, incidentId: IncidentId): number {
+  const ids = withStormId(knowledge, incidentId);
   const last = knowledge.controls.findLast(
-    (control) => control.event === 'silenced' && control.incidentId === incidentId,
+    (control) => control.event === 'silenced' && ids.some((id) => id === control.incidentId),
   );
   return last?.untilMs ?? 0;
 }

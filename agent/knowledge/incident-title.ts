@@ -1,3 +1,4 @@
+import { type Storm } from '../../model/incidents/storm.ts';
 import { changedSettingsOf } from '../../model/changes/change-lines.ts';
 import type { DescribedChange } from '../../model/changes/recorded-change.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
@@ -32,6 +33,7 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
     const own = incidentHeadline(knowledge, { ...incident, title: title.values.title });
     return statement('part-of', { ...title.values, title: own });
   }
+  if (incident.storm !== undefined) return stormHeadline(knowledge, incident, incident.storm);
   const { impactTitle } = knowledge.histories?.get(incident.id)?.confirmed ?? incident;
   const cause = namedCauseOf(knowledge, incident);
   if (!impactTitle) return causeHeadline(knowledge, incident);
@@ -39,8 +41,15 @@ export function incidentHeadline(knowledge: Diagnoses, incident: Incident): Stat
   return cause === null || cause.code === 'trouble' ? impactTitle : statement('each', { all: [impactTitle, cause] });
 }
 
+/** Where the faults share only how they show, one of them says what that is. */
+function stormHeadline(knowledge: Diagnoses, { title }: Incident, { shared: [trait], leadId }: Storm): Statement {
+  const lead = trait?.kind === 'symptom' ? knowledge.incidents?.get(leadId) : undefined;
+  return lead === undefined ? title : templated(phrase('{0}, such as: {1}'), title, causeHeadline(knowledge, lead));
+}
+
 /** The title without the impact: the cause, or the symptom while no cause is known. It holds still during a repair. */
 export function causeHeadline(knowledge: Diagnoses, incident: Incident): Statement {
+  if (incident.storm !== undefined) return stormHeadline(knowledge, incident, incident.storm);
   const cause = namedCauseOf(knowledge, incident);
   const symptom = inOwnNames(incident.title, incident.namePrefix);
   if (cause !== null)

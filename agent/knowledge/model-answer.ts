@@ -26,6 +26,8 @@ type Replies = Partial<Pick<Knowledge, 'drafts' | 'incidents' | 'histories'>>;
 
 /** The incident whose investigation explains this one. Until it has its own, that of an incident that was merged into it does. */
 export function investigatedIncidentOf({ drafts, incidents }: Replies, id: IncidentId): IncidentId {
+  const leadId = incidents?.get(id)?.storm?.leadId;
+  if (leadId !== undefined) return leadId;
   const last = drafts?.get(id)?.at(-1);
   if (last !== undefined) return last.draft?.sharedWith ?? id;
   const { waitsFor, mergedIds = [] } = incidents?.get(id) ?? {};

@@ -47,6 +47,7 @@ export function rejectedVersionsOf(knowledge: Knowledge, workloadId: string): Ma
   const rejected = new Map(summarizedRejections(knowledge, workloadId));
   for (const decision of knowledge.decisions.values()) {
     const { id: decisionId, plan, outcome } = decision;
+    if (plan.parts !== undefined) continue;
     if (clearsChange(outcome?.experiment) || (outcome?.result === 'inconclusive' && outcome.undone === 'undone'))
       continue;
     for (const step of plan.steps) {

@@ -70,6 +70,8 @@ function relapsedTargets(
   if (isContainmentPlan(earlier)) return [];
   // A proposal does not show that an earlier plan failed, because anybody can propose a plan.
   if (plan.proposal !== undefined) return [];
+  // The request of a storm only repeats its parts.
+  if (plan.parts !== undefined || earlier.parts !== undefined) return [];
   // Capacity changes and patches are not relapses. For example, steadily rising load needs one scale-up after another.
   if (isCapacityPlan(plan) || isPatchPlan(plan) || earlier.cause.kind !== plan.cause.kind) return [];
   if (rollsBackAnotherVersion(earlier, plan) || extendsAnotherLimit(earlier, plan)) return [];

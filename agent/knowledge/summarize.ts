@@ -85,11 +85,11 @@ function keepManualResults(knowledge: Knowledge, leaving: ReadonlySet<Decision>)
 }
 
 function digestOf({ decisions, diagnoses }: Knowledge, incident: Incident): IncidentDigest {
-  const { id, entity, openedAtMs, resolvedAtMs, trust, decisionIds } = incident;
+  const { id, entity, openedAtMs, resolvedAtMs, trust, stormId, decisionIds } = incident;
   const helped = decisionIds.map((one) => decisions.get(one)).findLast((one) => one?.outcome?.result === 'succeeded');
   const cause = (helped?.plan.cause ?? diagnoses.get(id)?.causes[0])?.kind ?? null;
   const signalIds = [...new Map(incident.signalIds.map((one) => [one.split(':')[0], one])).values()];
-  return { id, entity, openedAtMs, resolvedAtMs, ...(trust && { trust }), signalIds, cause };
+  return { id, entity, openedAtMs, resolvedAtMs, ...(trust && { trust }), ...(stormId && { stormId }), signalIds, cause };
 }
 
 function summaryOf(decision: Decision): DecisionSummary {

@@ -1,3 +1,4 @@
+import { stormOf } from '../knowledge/storms.ts';
 import { isHighSeverity } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
@@ -133,7 +134,8 @@ export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentP
   const incident = incidents.get(incidentId);
   const [failure] = incident ? urgentExhaustionsOf(agent.knowledge, incident) : [];
   const isImminent = failure?.exhaustion.stage === 'page' && failure.soonestAtMs - nowMs < rerequestDelayMs.other;
-  const delayMs = isHighSeverity(incident) || isImminent ? rerequestDelayMs.highSeverity : rerequestDelayMs.other;
+  const isSevere = isHighSeverity(incident) || isHighSeverity(stormOf(agent.knowledge, incidentId));
+  const delayMs = isSevere || isImminent ? rerequestDelayMs.highSeverity : rerequestDelayMs.other;
   const isAsking = currentDecision(agent.knowledge, planning)?.approval?.state === 'requested';
   if (isAsking || !Number.isFinite(lastExpiredAtMs) || Math.abs(nowMs - lastExpiredAtMs) < delayMs) return refused;
   planning.rerequestedAtMs = nowMs;

@@ -1,3 +1,5 @@
+import { ReviewTurns } from './review-turns.ts';
+import { awaitsWave } from '../guard/waves.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isChosenByModel, isGuess } from '../../model/plans/chooser.ts';
@@ -57,18 +59,24 @@ export function makePlans(
   storePatchPreviews(agent.planner, inputs);
   askModelToPlan(agent, log, nowMs);
   planOpenIncidents(agent, log, nowMs);
-  repeatRehearsals(agent, log, nowMs);
+  if (!agent.analysis.shed.includes('forecasts')) repeatRehearsals(agent, log, nowMs);
 }
 
 /** Chooses the best current plan for every open incident. An unchanged plan keeps its decision. */
 function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  for (const incident of openIncidents(agent.knowledge)) {
+  const turns = new ReviewTurns(agent, nowMs);
+  for (const incident of turns.inOrder(openIncidents(agent.knowledge))) {
     const planning = incidentPlanningOf(agent.planner, incident.id);
     watchForRepair(agent, incident, planning, nowMs);
     if (isStopgapInsufficient(agent, incident, planning, nowMs)) planning.current = null;
     if (isIncidentPlanUnderWay(agent, planning, nowMs)) continue;
     if (silencedUntilMs(agent.knowledge, incident.id) > nowMs) {
       dropCurrent(agent, log, planning, nowMs, statement('incident-silenced'));
+      continue;
+    }
+    if (awaitsWave(agent, currentDecision(agent.knowledge, planning))) continue;
+    if (!turns.isTurnOf(planning)) {
+      planning.pace.isResting = true;
       continue;
     }
     const isAskedFor = isOfferedAgain(currentDecision(agent.knowledge, planning));
@@ -79,7 +87,9 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     const records = recordsOfIncident(agent, incident.id, currentDecision(agent.knowledge, planning));
     const ofModel = [turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
     pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
-    if (!awaitsPreview && !pace.isResting) review(agent, log, incident, nowMs);
+    if (awaitsPreview || pace.isResting) continue;
+    turns.spend();
+    review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);

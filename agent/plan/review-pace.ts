@@ -23,6 +23,10 @@ export class ReviewPace {
   #reviewedAtMs = 0;
   #dueAtMs = 0;
 
+  get reviewedAtMs(): number {
+    return this.#reviewedAtMs;
+  }
+
   /** Sets `isResting` for this tick. The items of both lists are compared by identity with those of the last review. */
   update(own: readonly unknown[], surroundings: readonly unknown[], nowMs: number): void {
     const isClockSetBack = nowMs < this.#reviewedAtMs;

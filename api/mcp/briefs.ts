@@ -44,7 +44,7 @@ export function mcpStatusSummary(
 export function mcpIncidentSummary(view: IncidentView): object {
   return {
     ...incidentRow(view),
-    ...pick(view, 'resolvedAtMs', 'resolution', 'investigation'),
+    ...pick(view, 'resolvedAtMs', 'resolution', 'investigation', 'storm', 'stormId'),
     signals: view.signals.map((signal) => ({
       ...pick(signal, 'id', 'severity', 'sinceMs', 'explanation'),
       entity: entityKey(signal.entity),

@@ -54,6 +54,8 @@ class AttendanceTracker {
   readonly violations = new Map<IncidentId, string>();
   readonly #open = new Map<IncidentId, Incident>();
   readonly #raised = new Set<string>();
+  /** The storm of each fault that has one. */
+  readonly #stormIds = new Map<IncidentId, IncidentId>();
   /** Decisions that have acted and have no outcome yet, with their incidents. */
   readonly #underWay = new Map<DecisionId, IncidentId>();
   /** Incidents that an operator knows about. Each counts as attended until the given time, Unix ms. */
@@ -69,6 +71,9 @@ class AttendanceTracker {
         else this.#raised.delete(record.id);
         return;
       case 'incident':
+        if (record.stormId !== undefined) this.#stormIds.set(record.id, record.stormId);
+        else this.#stormIds.delete(record.id);
+        for (const faultId of record.storm?.faultIds ?? []) this.#inherit(record, faultId);
         if (record.resolvedAtMs === null) this.#open.set(record.id, record);
         else this.#open.delete(record.id);
         for (const mergedId of record.mergedIds ?? []) this.#inherit(record, mergedId);
@@ -132,6 +137,9 @@ class AttendanceTracker {
   }
 
   #isAttended(id: IncidentId, nowMs: number): boolean {
-    return (this.#knownUntilMs.get(id) ?? 0) > nowMs || [...this.#underWay.values()].includes(id);
+    // A storm is one incident, so what attends to it attends to each of its faults.
+    const wholeOf = (one: IncidentId) => this.#stormIds.get(one) ?? one;
+    const isKnown = [id, wholeOf(id)].some((one) => (this.#knownUntilMs.get(one) ?? 0) > nowMs);
+    return isKnown || this.#underWay.values().some((one) => wholeOf(one) === wholeOf(id));
   }
 }

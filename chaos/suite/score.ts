@@ -60,7 +60,7 @@ export interface ChaosRunScore {
   /** Replica time above the declared counts, within the scenario's duration. */
   readonly replicaMs: number;
   readonly replicaMsReactive: number | null;
-  /** Incidents that were not merged into another. */
+  /** Incidents that were not merged into another. A storm counts once. */
   readonly incidents: number;
   readonly pages: number;
   /** Changes of the agent that are still in force at the end of the run. */
@@ -157,10 +157,8 @@ const savesRecords = ({ name }: ActionSpec, { recordsLost }: NoAgentBaseline): b
   recordsLost > 0 && simRetentionActions.some((one) => one === name);
 
 function unmergedIncidents(rows: readonly JournalRow[]): number {
-  const resolutions = new Map(
-    rows.flatMap(({ record }) => (record.type === 'incident' ? [[record.id, record.resolution] as const] : [])),
-  );
-  return [...resolutions.values()].filter((resolution) => resolution !== 'merged').length;
+  const latest = new Map(rows.flatMap(({ record }) => (record.type === 'incident' ? [[record.id, record] as const] : [])));
+  return [...latest.values()].filter(({ resolution, stormId }) => resolution !== 'merged' && !stormId).length;
 }
 
 /** Whether the run named exactly the expected causes. */

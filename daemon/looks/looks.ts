@@ -66,7 +66,7 @@ export class Looks {
   async #lookAtIncidents(source: string): Promise<void> {
     const agent = this.#acting();
     const topology = agent?.analysis.context?.topology;
-    if (!agent || !topology || this.#time.isStopped?.()) return;
+    if (!agent || !topology || this.#time.isStopped?.() || agent.analysis.shed.includes('inspections')) return;
     const { knowledge, monitor } = agent;
     for (const incident of openIncidents(knowledge)) {
       const diagnosis = knowledge.diagnoses.get(incident.id);

@@ -3,7 +3,7 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import type { FaultEvidence } from '../../agent/analyze/health/health.ts';
 import { describeIncidentForPage } from '../../agent/execute/page-details.ts';
 import { pageRecipientsOf } from '../../agent/guard/escalation.ts';
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { incidentIdOfNumber } from '../../agent/knowledge/summaries.ts';
@@ -53,7 +53,7 @@ function withoutText({ condition, explanation, ...signal }: Signal): Signal {
 export const isSameFault = (a: readonly string[], b: readonly string[]) => a.includes(b[0]!) || b.includes(a[0]!);
 
 export function openIncidentAbout(knowledge: Knowledge, subjects: readonly string[]): Incident | undefined {
-  return openIncidents(knowledge).find((one) => isSameFault(incidentSubjectsOf(knowledge, one), subjects));
+  return openListedIncidents(knowledge).find((one) => isSameFault(incidentSubjectsOf(knowledge, one), subjects));
 }
 
 /** The same at every replica, so that a receiver opens one alert. */
@@ -83,7 +83,7 @@ export function outagePageOf(
 export function withUnjournalledIncidents(known: Knowledge, seen: Knowledge): Knowledge {
   const [incidents, diagnoses] = [new Map(known.incidents), new Map(known.diagnoses)];
   let number = known.lastIncidentNumber;
-  for (const incident of openIncidents(seen).toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
+  for (const incident of openListedIncidents(seen).toSorted((a, b) => a.openedAtMs - b.openedAtMs)) {
     const same = openIncidentAbout(known, incidentSubjectsOf(seen, incident));
     if (same !== undefined && same.severity <= incident.severity) continue;
     const id = same?.id ?? incidentIdOfNumber(++number);

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import { awaitedForRecovery } from '../../agent/analyze/health/health.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
-import { isIncidentStillUnhealthy, isMutedOrSilenced, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, isMutedOrSilenced, openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { pagesOfIncident } from '../../agent/knowledge/notifications.ts';
 import { owningTeamOf } from '../../agent/monitor/domains.ts';
@@ -73,7 +73,7 @@ export class OutagePager {
   withoutStore(known: Knowledge, seeing: AgentState, fault: () => string | null, nowMs: number): void {
     const seen = seeing.knowledge;
     const waitMs = this.hasOtherLeader ? standbyPageAfterMs : pageAfterMs;
-    for (const incident of openIncidents(seen).filter(isHighSeverity)) {
+    for (const incident of openListedIncidents(seen).filter(isHighSeverity)) {
       if (Math.abs(nowMs - incident.openedAtMs) < waitMs || !isIncidentStillUnhealthy(seen, incident)) continue;
       const subjects = incidentSubjectsOf(seen, incident);
       if (isMutedOrSilenced(seen, incident.id, nowMs) || this.#isPaged(subjects, nowMs)) continue;
@@ -162,7 +162,7 @@ function ownerOf(knowledge: Knowledge, { key, subjects }: BacklogEntry): Inciden
   const isUnpaged =
     same !== undefined && pagesOfIncident(knowledge, same.id).length === 0 && !knowledge.calls.has(same.id);
   return (
-    openIncidents(knowledge).find((one) => incidentPageKeyOf(knowledge, one) === key) ?? (isUnpaged ? same : undefined)
+    openListedIncidents(knowledge).find((one) => incidentPageKeyOf(knowledge, one) === key) ?? (isUnpaged ? same : undefined)
   );
 }
 

@@ -1,5 +1,5 @@
 import { applicationsOfIncident } from '../../agent/knowledge/briefing/work-impacts.ts';
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type {
@@ -47,7 +47,7 @@ export function presentStateOf(asked: Asked, context: QueryContext, live: LiveVi
     const lacksSubject = direct === null && focus.entity === null && focus.wants !== null && Boolean(looks[0]?.problem);
     if (!(direct ?? ruled).understood || lacksSubject) return insteadOfAnswer(sources);
     const ids = direct?.claims.flatMap(({ evidence }) => evidence) ?? [focus.incidentId];
-    const incident = openIncidents(context.knowledge).find(({ id }) => id === ids[0]);
+    const incident = openListedIncidents(context.knowledge).find(({ id }) => id === ids[0]);
     if (direct !== null) return incident ? { summary: summaryOf(briefingOf(sources, incident)) } : {};
     if (focus.wants !== null) return {};
     return incident ? duringIncident(asked, incident, sources, live) : withoutIncident(asked, sources, live);
@@ -66,7 +66,7 @@ export function withPresentState(answer: InvestigationAnswer, present: PresentSt
 }
 
 function leadingIncidentOf(sources: SituationSources): Incident | undefined {
-  const id = openIncidents(sources.knowledge).length > 0 ? leadingIncidentId(buildSituation(sources)) : undefined;
+  const id = openListedIncidents(sources.knowledge).length > 0 ? leadingIncidentId(buildSituation(sources)) : undefined;
   return id && sources.knowledge.incidents.get(id);
 }
 

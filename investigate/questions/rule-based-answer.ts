@@ -1,6 +1,6 @@
 import { recentStops } from '../../agent/knowledge/briefing/changes.ts';
 import { incidentEntities } from '../../agent/knowledge/incident-entities.ts';
-import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import { type Condition, formatEngineObjectRef } from '../../model/conditions/condition.ts';
@@ -273,7 +273,7 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
     const early = earlyCondition(context, focus);
     if (early !== undefined)
       return words.notYetIncident(formatEngineObjectRef(early.object), renderStatement(early.summary));
-    const allHealthyText = words.noOpenIncident(entity?.id ?? focus.namespace ?? null, openIncidents(knowledge).length);
+    const allHealthyText = words.noOpenIncident(entity?.id ?? focus.namespace ?? null, openListedIncidents(knowledge).length);
     return hasErrors(focus, toolResults) ? `${allHealthyText} ${words.errorsQuoted()}` : allHealthyText;
   }
   const causeOf = (one: Incident) => withOwnNames(incidentCauseText({ knowledge }, one), one.namePrefix);

@@ -1,5 +1,5 @@
 import { offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { InvestigationAnswer } from '../../model/investigation/investigation.ts';
 import { inLanguage } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -16,7 +16,7 @@ export function offeredWrittenLines(
 ): ShownWrittenLine[] {
   const named = nextSteps.flatMap(({ command }) => command.match(/\b(D|INC)-\d+/g) ?? []);
   const about = [summary?.incidentId, wants === null && incidentId, ...named];
-  return openIncidents(context.knowledge).flatMap((incident) => {
+  return openListedIncidents(context.knowledge).flatMap((incident) => {
     const offer = offeredRepairOf(context.knowledge, incident);
     const isWanted = offer !== null && (about.includes(incident.id) || about.includes(offer.id));
     return isWanted ? (inLanguage(language, () => optionalWrittenField(context, offer)).written ?? []) : [];

@@ -1,5 +1,5 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
-import { symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
+import { symptomAlertsOf, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { isSameRelease } from '../../model/changes/versions.ts';
@@ -132,7 +132,7 @@ function ruleOf({ verdict }: Decision): string | null {
 export function journalTool(scope: ToolScope): ToolFact[] {
   const { knowledge, incident } = scope;
   const about =
-    incident === null ? filterNearQueriedEntity(scope, [...knowledge.incidents.values()].toReversed()) : [incident];
+    incident === null ? filterNearQueriedEntity(scope, listedIncidents(knowledge).toReversed()) : [incident];
   return about
     .flatMap((one) => incidentDecisions(knowledge, one).toReversed())
     .map((one) => ({

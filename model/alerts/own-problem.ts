@@ -15,6 +15,7 @@ export const ownProblemTypes = {
   'clock-gap': { severity: 4, stopsActions: false, title: phrase('has an unsteady clock') },
   commands: { severity: 3, stopsActions: false, title: phrase('cannot read its commands') },
   models: { severity: 4, stopsActions: false, title: phrase('has lost its learned models') },
+  overload: { severity: 4, stopsActions: false, title: phrase('is overloaded, and does less') },
   configuration: { severity: 4, stopsActions: false, title: phrase('does not run with its current configuration') },
 } as const;
 

@@ -1,3 +1,4 @@
+import { stormTexts } from './ko/storms.ts';
 import { agentTexts } from './ko/agent.ts';
 import { apiTexts } from './ko/api.ts';
 import { autonomyTexts } from './ko/autonomy.ts';
@@ -222,6 +223,7 @@ export const ko: Readonly<Record<string, string>> = {
   ...routeTexts,
   ...commandRunTexts,
   ...doubtTexts,
+  ...stormTexts,
   ...commandsFileTexts,
   ...briefSettingTexts,
   ...keepTexts,

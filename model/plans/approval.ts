@@ -57,6 +57,8 @@ export interface Approval {
   readonly lacksApprover?: true;
   /** The checks on the state after the plan for which approval was requested. Absent in older journals. */
   readonly covers?: readonly string[];
+  /** When a granted approval that waits for its wave was last renewed, because the storm's repair was still running. */
+  readonly keptAtMs?: number;
   /** Why the request ended; null while it is open. */
   readonly why: Statement | null;
 }

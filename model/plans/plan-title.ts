@@ -60,9 +60,9 @@ export const actionImperatives: Partial<Record<ActionName, string>> = {
 const namesMax = 3;
 
 /** The first few names, and how many more there are. */
-export function someNamesOf(names: readonly string[]): Statement {
-  const first = statement('listed', { all: names.slice(0, namesMax) });
-  return names.length <= namesMax ? first : templated(phrase('{0} and {1} more'), first, names.length - namesMax);
+export function someNamesOf(names: readonly string[], max = namesMax): Statement {
+  const first = statement('listed', { all: names.slice(0, max) });
+  return names.length <= max ? first : templated(phrase('{0} and {1} more'), first, names.length - max);
 }
 
 /** Such as `Roll back worker v2 → v1`. Steps in a row that differ only in their target are named together. */

@@ -86,6 +86,8 @@ export const reasonCodes = {
   GUARD_PROTECTED: phrase('the address or account is protected from containment, or that is unknown'),
   GUARD_BLOCKS_MAX: phrase('too many addresses would be blocked, or for too long'),
   GUARD_DESTROYS_EVIDENCE: phrase('the action would destroy the evidence of a suspected intrusion'),
+  GUARD_NEXT_WAVE: phrase('the repair of a storm runs in waves, and the current wave is full'),
+  GUARD_WAVE_FAILED: phrase('a wave of the same repair did not help'),
   GUARD_IN_FLIGHT: phrase('another plan is in flight'),
   GUARD_FOOTPRINT_CHANGED: phrase('the cluster has changed since the plan was made'),
   GUARD_NOBODY_TO_ASK: phrase('no approver is available'),

@@ -27,9 +27,9 @@ export const isReadingCommand = ({ name, params }: ActionSpec): boolean =>
 export const isReadingPlan = ({ steps, proposal }: Pick<Plan, 'steps' | 'proposal'>): boolean =>
   proposal?.written?.kind === 'reading' && steps.every(({ action }) => isReadingCommand(action));
 
-/** Whether a plan tries to change something. A page and a request to read do not. */
-export const isAttempt = (plan: Pick<Plan, 'steps' | 'proposal'>): boolean =>
-  !isPageOnlyPlan(plan) && !isReadingPlan(plan);
+/** Whether a plan tries to change something. A page, a request to read and the request of a storm do not. */
+export const isAttempt = (plan: Pick<Plan, 'steps' | 'proposal' | 'parts'>): boolean =>
+  plan.parts === undefined && !isPageOnlyPlan(plan) && !isReadingPlan(plan);
 
 /** Whether an action is a command of the owner's or the model's. Nothing can tell afterwards whether an unanswered one ran. */
 export const runsCommand = (action: ActionSpec): boolean => isCustomAction(action) || isWrittenCommand(action);

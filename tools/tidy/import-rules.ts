@@ -257,6 +257,7 @@ const phases: readonly { readonly name: string; readonly files: RegExp }[] = [
   { name: 'analyze', files: /^agent\/analyze\// },
   { name: 'policy', files: /^agent\/policy\// },
   { name: 'guard', files: /^agent\/guard\// },
+  { name: 'storms', files: /^agent\/storms\// },
   { name: 'plan', files: /^agent\/plan\// },
   { name: 'capacity', files: /^agent\/capacity\// },
   { name: 'give-back', files: /^agent\/give-back\// },

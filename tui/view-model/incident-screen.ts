@@ -1,3 +1,4 @@
+import { stormSections } from '../../views/storm.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
@@ -59,6 +60,10 @@ export function incidentScreenLines(
     ...(rollout === null
       ? [
           ...briefingBlocks(incident.id, snapshot, ui),
+          ...stormSections(incident.storm).map(({ title, lines }) => ({
+            title: title.toUpperCase(),
+            rows: lines.map((line) => detailBlockRow(3, line)),
+          })),
           diagnosisBlock(incident.diagnosis, incident.chances),
           ...quotedBlocks(ui),
           investigationBlock(ui),

@@ -1,3 +1,4 @@
+import { partsOf } from '../../agent/knowledge/storms.ts';
 import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
 import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
 import { type FaultSummary, inOwnersNames } from '../../agent/knowledge/briefing/summary.ts';
@@ -74,7 +75,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     ...optionalWrittenField(present, decision),
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),
-    diff: [...patchLinesOf(plan), ...rollbackDiffLines(plan, sources.inventory ?? null)],
+    diff: plansOf(sources, plan).flatMap((one) => [...patchLinesOf(one), ...rollbackDiffLines(one, sources.inventory ?? null)]),
     chart: isAhead ? effectChart(sources, plan, incident ? impactsOfIncident(sources, incident) : []) : null,
     blocks: isAhead ? blocks : [],
     commands,
@@ -82,15 +83,29 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
   });
 }
 
+/** The decisions that an approval lets run. */
+const decisionsOf = ({ knowledge }: SituationSources, decision: Decision): Decision[] =>
+  decision.plan.parts ? partsOf(knowledge, decision.plan) : [decision];
+
+const plansOf = ({ knowledge }: SituationSources, plan: Plan): Plan[] =>
+  plan.parts ? partsOf(knowledge, plan).map((part) => part.plan) : [plan];
+
+/** A storm's request has a line for every step of every part, so its card shows each target that an approval covers. */
+function stormChangeLines(sources: SituationSources, plan: Plan): string[] {
+  const lines = plansOf(sources, plan).flatMap((part) => (part.undoes ? planTitle(part) : changeLines(sources, part)));
+  return [renderStatement(plan.summary), ...lines];
+}
+
 /** The summary of the fault, with what only an approver needs: every step, the way back, and the expected effect. */
 function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSummary, isAhead: boolean): CardRow[] {
-  const { id, plan, verdict } = decision;
+  const { id, plan } = decision;
+  const checks = decisionsOf(sources, decision).flatMap(({ verdict }) => verdict?.checks ?? []);
   const summarized = faultSummaryRowsOf(summary);
   const linesOf = (...keys: SummaryKey[]) => summarized.flatMap(({ key, lines }) => (keys.includes(key) ? lines : []));
   const rollout = rolloutOfApproval(sources.knowledge, id);
   const downtime = linesOf('downtime');
-  const isOutage = verdict?.checks.some(({ name }) => name === 'stateAfter.downtime');
-  const consequences = consequencesOf({ checks: (verdict?.checks ?? []).filter(isPlainConsequence) }, plan);
+  const isOutage = checks.some(({ name }) => name === 'stateAfter.downtime');
+  const consequences = consequencesOf({ checks: checks.filter(isPlainConsequence) }, plan);
   const isWritten = isWrittenPlan(plan);
   // The written steps describe themselves.
   const others = { ...plan, steps: plan.steps.filter(({ action }) => !isWrittenAction(action.name)) };
@@ -106,11 +121,11 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
         : '',
       ...(isAhead ? [...repeatLines(sources, others), ...secondReplicaLines(sources, plan)] : []),
     ]),
-    row('impact', t`Impact`, isAhead ? linesOf('impact') : []),
+    row('impact', t`Impact`, isAhead ? linesOf('impact', 'affected') : []),
     row('why', t`Why`, why),
     row('log', t`Log`, linesOf('log')),
     row('earlier', t`Earlier`, isAhead ? linesOf('earlier') : []),
-    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : changeLines(sources, others)),
+    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : (plan.parts ? stormChangeLines : changeLines)(sources, others)),
     row('downtime', t`Downtime`, isOutage ? downtime : []),
     row('affects', t`Affects`, [
       ...(rollout || isOutage || others.steps.length === 0 ? [] : affectsLines(plan, summary)),
@@ -191,7 +206,7 @@ function undiagnosedWhyLines(sources: SituationSources, decision: Decision): str
     return [current ? t`the diagnosis has changed to: ${causeText(current)}` : '', renderStatement(plan.summary)];
   }
   const incident = sources.knowledge.incidents.get(plan.incidentId);
-  if (incident && !isRequestIncident(incident) && (plan.undoes || diagnosedCauseOf(sources, plan))) return null;
+  if (incident && !isRequestIncident(incident) && (plan.undoes || plan.parts || diagnosedCauseOf(sources, plan))) return null;
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }
 

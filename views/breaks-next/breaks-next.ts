@@ -1,5 +1,5 @@
 import { ofPredictionSignal } from '../../agent/knowledge/calibration-cases.ts';
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { ReportedCondition } from '../../model/conditions/condition.ts';
 import { type IncidentId, isSameEntity } from '../../model/entity.ts';
@@ -17,7 +17,7 @@ type IncidentsBySignal = ReadonlyMap<string, IncidentId>;
 /** "What breaks next": every predicted failure once, soonest first. All front ends show this list. */
 export function whatBreaksNext(knowledge: Knowledge, scope: PredictionScope): UpcomingFailure[] {
   const incidents: IncidentsBySignal = new Map(
-    openIncidents(knowledge).flatMap(({ id, signalIds }) => signalIds.map((signalId) => [signalId, id] as const)),
+    openListedIncidents(knowledge).flatMap(({ id, signalIds }) => signalIds.map((signalId) => [signalId, id] as const)),
   );
   const measured = [...forecastRows(knowledge, scope), ...predictionRows(knowledge, scope)];
   const rows = new Map(measured.map((row) => [row.id, withIncident(row, incidents)]));

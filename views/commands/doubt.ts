@@ -1,4 +1,4 @@
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
 import { findEntities } from '../../agent/monitor/find-entities.ts';
 import { closestMatch } from '../../config/closest-match.ts';
@@ -47,7 +47,7 @@ export function refuseLooseWords({ line, loose }: ReadArguments): RefusedLine {
 
 /** Without an open incident there are no moves, and the policy says what is allowed. */
 function movesUsage({ frontEnd, knowledge }: CommandContext): string {
-  const id = openIncidents(knowledge).at(-1)?.id;
+  const id = openListedIncidents(knowledge).at(-1)?.id;
   return commandReplyText(id ? `homeostat plan moves ${id}` : 'homeostat policy matrix', frontEnd);
 }
 

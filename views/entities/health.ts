@@ -1,4 +1,4 @@
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
 import { indexInventory } from '../../agent/monitor/inventory-index.ts';
 import type { Job } from '../../model/cluster/job.ts';
@@ -64,7 +64,7 @@ export const findingsOf = memoizeWeak(({ knowledge, inventory }: EntitySources):
     }
   }
   const signals = [...knowledge.signals.values()].filter(({ severity }) => severity !== 'info');
-  for (const { id, severity, signalIds } of openIncidents(knowledge)) {
+  for (const { id, severity, signalIds } of openListedIncidents(knowledge)) {
     const cause = knowledge.diagnoses.get(id)?.causes[0];
     const culprit = modelAnswerOf(knowledge, id)?.culprit;
     // Once the model has blamed another workload, the guess of the rules marks nothing.

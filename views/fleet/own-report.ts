@@ -3,7 +3,7 @@ import type { AgentState } from '../../agent/agent-state.ts';
 import { effectiveMode } from '../../agent/guard/guard.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
 import { actionHistory } from '../../agent/knowledge/action-history.ts';
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentHeadline } from '../../agent/knowledge/incident-title.ts';
 import { redactText } from '../../agent/knowledge/redact.ts';
 import { isSourceSilent } from '../../agent/monitor/monitor.ts';
@@ -19,7 +19,7 @@ import { type FleetReport, platformLimitsVersion, reportedIncidentsMax } from '.
  */
 export function ownFleetReport(agent: AgentState, isEdge: boolean, nowMs: number): FleetReport {
   const { knowledge, guard } = agent;
-  const open = openIncidents(knowledge);
+  const open = openListedIncidents(knowledge);
   return {
     isEdge,
     state: stateOf(agent, nowMs),

@@ -1,6 +1,6 @@
 import { isSameCause } from '../../agent/knowledge/feedback-history.ts';
 import { conditionEntitiesOf } from '../../agent/knowledge/incident-entities.ts';
-import { isIncidentStillUnhealthy, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, openIncidents, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../model/entity.ts';
@@ -41,7 +41,7 @@ export function relatedIncidents(scope: Pick<ToolScope, 'knowledge' | 'inventory
   const byRelevance = (a: Incident, b: Incident) =>
     criteria.reduce((order, has) => order || Number(has(b)) - Number(has(a)), 0);
   if (open.length > 0) return [...new Set([...open, ...roots])].toSorted(byRelevance);
-  return [...knowledge.incidents.values()]
+  return listedIncidents(knowledge)
     .filter(
       (one) =>
         nowMs - (one.resolvedAtMs ?? 0) < dayMs && (incidentCause(knowledge, one) !== null || isHighSeverity(one)),

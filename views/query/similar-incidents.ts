@@ -1,3 +1,4 @@
+import { listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { recall, recallAll } from '../../agent/knowledge/recall.ts';
 import { incidentIdOfNumber, numberOfId } from '../../agent/knowledge/summaries.ts';
@@ -77,7 +78,7 @@ export function similarIncidents(knowledge: Knowledge, to: Incident): SimilarInc
   const kind = incidentCause(knowledge, to)?.kind;
   const score = ({ alike }: SimilarIncident) => alike.reduce((sum, what) => sum + weights[what], 0);
   const isSameThing = ({ incident }: SimilarIncident) => Number(entityKey(incident.entity) === entityKey(to.entity));
-  return [...knowledge.incidents.values()]
+  return listedIncidents(knowledge)
     .filter(({ resolvedAtMs }) => resolvedAtMs !== null && resolvedAtMs < to.openedAtMs)
     .map((incident): SimilarIncident => {
       const same = {

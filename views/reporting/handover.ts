@@ -1,5 +1,5 @@
 import { explainIncidentBlocks } from '../../agent/knowledge/blocked-by.ts';
-import { externalSilenceOf, openIncidents, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
+import { externalSilenceOf, openListedIncidents, silencedUntilMs, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { activeMuteOf } from '../../agent/knowledge/notifications.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -35,9 +35,9 @@ export function onCallHandoverReport(
 ): ReportSheet {
   // The first Monday morning after the coming shift.
   const mondayMs = nowMs + onCallShiftMs + weekMs - ((nowMs + onCallShiftMs - firstMondayMorningMs) % weekMs);
-  const open = openIncidents(knowledge);
+  const open = openListedIncidents(knowledge);
   const blocked = open.filter((one) => explainIncidentBlocks(knowledge, one, nowMs).length > 0);
-  const ended = [...knowledge.incidents.values()].filter(
+  const ended = listedIncidents(knowledge).filter(
     (one) => (one.resolvedAtMs ?? -1) >= fromMs && isFault(knowledge, one),
   );
   const activeControls = [

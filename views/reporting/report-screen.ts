@@ -1,3 +1,4 @@
+import { listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { sourceFixOf } from '../../agent/execute/unattended-notice.ts';
 import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -26,7 +27,7 @@ export interface ReportScreen {
 
 /** The incidents that were open at some time since `fromMs`. */
 const incidentsSince = ({ knowledge, nowMs }: SituationSources, fromMs: number): Incident[] =>
-  [...knowledge.incidents.values()].filter(({ resolvedAtMs }) => (resolvedAtMs ?? nowMs) >= fromMs);
+  listedIncidents(knowledge).filter(({ resolvedAtMs }) => (resolvedAtMs ?? nowMs) >= fromMs);
 
 export function periodReportScreen(sources: SituationSources, fromMs: number): ReportScreen {
   const { knowledge } = sources;

@@ -1,3 +1,4 @@
+import { listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { phrase, t, term } from '../../model/messages/language.ts';
@@ -67,7 +68,7 @@ function weekUntil(knowledge: Knowledge, untilMs: number) {
   const fromMs = untilMs - weekMs;
   const faults = groupFaults(
     knowledge,
-    [...knowledge.incidents.values()].filter(
+    listedIncidents(knowledge).filter(
       ({ openedAtMs, resolvedAtMs }) => openedAtMs <= untilMs && (resolvedAtMs ?? untilMs) > fromMs,
     ),
   );

@@ -1,4 +1,4 @@
-import { isRequestIncident, openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isRequestIncident, openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
@@ -25,7 +25,7 @@ const staleAfterMs = 3 * minuteMs;
 export const situationOf = (api: SituationApi): Situation => buildSituation(situationSourcesOf(api));
 
 export function buildSituation(sources: SituationSources): Situation {
-  const open = openIncidents(sources.knowledge);
+  const open = openListedIncidents(sources.knowledge);
   const incidents = open
     .filter((one) => !isRequestIncident(one))
     .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs);

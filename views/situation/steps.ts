@@ -1,3 +1,5 @@
+import { offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
+import { decisionsOfStorm, isStorm, openFaultsOfStorm, runsInWaves, type StormIncident, withStormId } from '../../agent/knowledge/storms.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -16,7 +18,7 @@ import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { isRuledOutByModel, modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
 import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
 import { manualRollbackOf } from '../../model/changes/deploys.ts';
-import { entityKey } from '../../model/entity.ts';
+import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { isInstanceReady } from '../../model/inventory.ts';
@@ -72,6 +74,7 @@ export function nextSteps(
   const live = knowledge.decisions
     .values()
     .filter((one) => isAwaitingAnswer(one, nowMs) || (isRunning(one) && !isPageOnlyPlan(one.plan)))
+    .filter(({ plan }) => !runsInWaves(knowledge, plan) || incidents.some(({ id }) => id === plan.incidentId))
     .toArray();
   const homes = new Map(causes.map((one) => [faultKey(one), one.incidentIds]));
   const isAtHome = ({ plan }: Decision) => homes.get(faultKey(plan.cause))?.includes(plan.incidentId) ?? false;
@@ -79,12 +82,19 @@ export function nextSteps(
   // Of equal plans, keep the one under the incident of its cause.
   const distinct = new Map(held.toSorted((a, b) => +isAtHome(a) - +isAtHome(b)).map((one) => [actionsKey(one), one]));
   for (const one of live) if (!lacksApprover(sources, one)) distinct.delete(actionsKey(one));
-  const planned = new Set([...live, ...held].map(({ plan }) => plan.incidentId));
+  const ofStorms = incidents.flatMap((one) => (isStorm(one) && stepOfStorm(sources, one)) || []);
+  const planned = new Set([
+    ...[...live, ...held].flatMap(({ plan }) => withStormId(knowledge, plan.incidentId)),
+    ...ofStorms.map(({ incidentId }) => incidentId),
+  ]);
+  // A plan that only one fault of a storm has is shown under the storm.
+  const shownUnder = (id: IncidentId) => withStormId(knowledge, id).find((one) => incidents.some((shown) => shown.id === one)) ?? id;
   const unplanned = new Set(
     causes.filter(({ incidentIds }) => !incidentIds.some((id) => planned.has(id))).map(({ incidentId }) => incidentId),
   );
   return [
-    ...[...live, ...distinct.values()].map((one) => stepOfDecision(sources, one)),
+    ...[...live, ...distinct.values()].map((one) => ({ ...stepOfDecision(sources, one), incidentId: shownUnder(one.plan.incidentId) })),
+    ...ofStorms,
     ...incidents.flatMap((one) => (unplanned.has(one.id) && manualStep(sources, one)) || []),
   ]
     .map((step) => ({ step, rank: rankOf(sources, step, headline) }))
@@ -95,9 +105,28 @@ export function nextSteps(
     });
 }
 
+/** One step for all that runs in a storm, or for what blocks its repair. Its request is a step like any other. */
+function stepOfStorm(sources: SituationSources, storm: StormIncident): NextStep | null {
+  const { knowledge } = sources;
+  const parts = decisionsOfStorm(knowledge, storm.id).filter(({ plan }) => runsInWaves(knowledge, plan));
+  const running = parts.filter(isRunning);
+  const offered = offeredRepairOf(knowledge, storm);
+  const shown = running[0] ?? (offered?.approval?.state === 'requested' ? null : offered);
+  if (!shown) return null;
+  const step = { ...stepOfDecision(sources, shown), incidentId: storm.id, severity: storm.severity };
+  if (running.length === 0) return step;
+  const left = openFaultsOfStorm(knowledge, storm).length;
+  return {
+    ...step,
+    title: withOwnNames(planTitle({ steps: running.flatMap(({ plan }) => plan.steps) }), sharedNamePrefix(sources)),
+    helps: t`in waves; ${left} of ${storm.storm.faultIds.length} faults are still open`,
+  };
+}
+
 /** Plans that have not started: the latest, earlier ones that are still denied while their cause lasts, and the last to offer again. */
 function heldPlans(sources: SituationSources, incident: Incident, isAtHome: (one: Decision) => boolean): Decision[] {
   if (incident.pendingRecovery !== undefined) return [];
+  if (isStorm(incident)) return [repairToOfferAgain(sources, incident.id) ?? []].flat();
   const all = incident.decisionIds.flatMap((id) => sources.knowledge.decisions.get(id) ?? []);
   const held = [...new Map(all.map((one) => [actionsKey(one), one])).values()].filter((one) => {
     if (one.outcome !== null || one.actions.size > 0 || isPageOnlyPlan(one.plan)) return false;

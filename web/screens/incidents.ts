@@ -1,3 +1,4 @@
+import { stormSections, stormView } from '../../views/storm.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
@@ -6,7 +7,7 @@ import { t, term, translated } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
-import { afterRepairLines, incidentStartMs, isWorthKeeping, recallAll } from '../../views/agent-api.ts';
+import { afterRepairLines, incidentStartMs, isWorthKeeping, recallAll, listedIncidents } from '../../views/agent-api.ts';
 import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
@@ -44,7 +45,7 @@ const incidentsMax = 200;
 
 /** The list of incidents, grouped by day. */
 export function incidentListScreen({ knowledge: recent, about }: WebScreenProps): Html {
-  const all = [...recent.oldIncidents.values(), ...recent.incidents.values()].sort(
+  const all = [...recent.oldIncidents.values().filter(({ stormId }) => !stormId), ...listedIncidents(recent)].sort(
     (a, b) => b.openedAtMs - a.openedAtMs,
   );
   if (all.length === 0) return headlineHtml(t`Nothing went wrong.`);
@@ -108,7 +109,8 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  return html`${lead}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
+  const ofStorm = stormSections(stormView(knowledge, incident)).map(({ title, lines }) => sectionHtml(title, listHtml(lines)));
+  return html`${lead}${ofStorm}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
 ${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}
 ${sectionHtml(t`Confidence`, listHtml(incidentProbabilityLines(incidentProbabilities(knowledge, incident.id))))}${feedbackButtons(props, incident)}</div>`;

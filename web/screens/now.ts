@@ -2,7 +2,7 @@ import { t } from '../../model/messages/language.ts';
 import { renderForDisplay } from '../../model/messages/render.ts';
 import { formatTimeOfDay, percentText } from '../../model/text.ts';
 import { dayMs, hourMs } from '../../model/time.ts';
-import { incidentStartMs } from '../../views/agent-api.ts';
+import { incidentStartMs, listedIncidents } from '../../views/agent-api.ts';
 import { nothingBreaksText } from '../../views/breaks-next/text.ts';
 import { isMuted } from '../../views/commands/hold-back.ts';
 import { diskWarnings, forecastsView } from '../../views/forecasts.ts';
@@ -107,7 +107,7 @@ function warningsOf(props: WebScreenProps): string[] {
 }
 
 function lastDay({ knowledge, nowMs }: WebScreenProps): Html {
-  const all = [...knowledge.incidents.values()].filter(
+  const all = listedIncidents(knowledge).filter(
     ({ resolvedAtMs, resolution }) => resolution !== 'merged' && (resolvedAtMs ?? nowMs) > nowMs - dayMs,
   );
   if (all.length === 0) return html`<p>${t`Nothing went wrong.`}</p>`;

@@ -1,3 +1,4 @@
+import { repairKeyOf, runsInWaves } from '../../knowledge/storms.ts';
 import { lazily } from '../../../model/collections/memoize.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -107,8 +108,14 @@ function earlierTrialsOf(scope: Scope): DecisionId[] {
       endingOf(trial) !== 'succeeded' &&
       !applicationsOf(trial.verdict?.evidence?.workloadIds ?? []).isDisjointFrom(applicationsOf(workloadIds)),
   );
+  // A repair in waves is one trial, which its waves bound.
+  const isSameRepair = (other: Plan) =>
+    other.incidentId !== plan.incidentId &&
+    runsInWaves(knowledge, plan) &&
+    knowledge.incidents.get(other.incidentId)?.stormId === incident?.stormId &&
+    repairKeyOf(other) === repairKeyOf(plan);
   const counted = [...(incident ? unattendedTrialsOf(scope, incident) : []), ...recent].filter(
-    ({ id, verdict }) => id !== plan.decisionId && verdict?.evidence?.kind !== 'crash',
+    (one) => one.id !== plan.decisionId && one.verdict?.evidence?.kind !== 'crash' && !isSameRepair(one.plan),
   );
   return [...new Set(counted.map(({ id }) => id))];
 }

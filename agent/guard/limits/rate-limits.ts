@@ -1,10 +1,11 @@
+import { lazily } from '../../../model/collections/memoize.ts';
 import { type ActionName, type ActionSpec, actionEntryOf, actionSets, isPagingAction } from '../../../model/actions.ts';
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
 import { type EntityKey, entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
 import { capacityPlanKinds, patchPlanKinds } from '../../../model/plans/plan-kind.ts';
-import { isReadingPlan } from '../../../model/plans/written-steps.ts';
+import { isReadingPlan, isWrittenAction } from '../../../model/plans/written-steps.ts';
 import {
   containmentKindAppliedBy,
   containmentKindLiftedBy,
@@ -59,14 +60,38 @@ export function checkChangeBudgetPerCluster(context: GuardContext): GuardCheck {
     (entry.stage !== undefined || actionSets(entry.name, 'version')) && entry.decisionId !== null
       ? `${entry.decisionId} ${entityKey(entry.target)}`
       : index;
-  const times = [
-    ...new Map(changesBefore(context, name, perCluster).map((entry, i) => [stepOf(entry, i), entry.atMs])).values(),
-  ];
-  const planned = context.plan.steps.filter(isChange).length;
-  const inFlight = inFlightSteps(context).length;
+  const repairOf = stormRepairKeys(context);
+  const made = new Map(
+    changesBefore(context, name, perCluster).map((entry, i) => [repairOf(entry) ?? stepOf(entry, i), entry.atMs]),
+  );
+  const times = [...made.values()];
+  const counted = new Set(made.keys());
+  const isNewChange = ({ decisionId, incidentId }: Plan, { name }: ActionSpec) => {
+    const key = repairOf({ decisionId, incidentId, name });
+    return key === undefined || (!counted.has(key) && counted.add(key));
+  };
+  const inFlight = inFlightSteps(context).filter(({ plan, action }) => isNewChange(plan, action)).length;
+  const planned = context.plan.steps.filter((step) => isChange(step) && isNewChange(context.plan, step.action)).length;
   const refusal = overBudget(times, inFlight, planned, perCluster, context.nowMs);
   if (refusal !== null) return failedCheck(name, 'deny', 'GUARD_CHANGE_BUDGET', refusal.numbers, refusal.retryAfterMs);
   return passedCheck(name, statement('budget-left', { changes: times.length + inFlight + planned, ...perCluster }));
+}
+
+type Change = Pick<ActionHistoryEntry, 'decisionId' | 'incidentId' | 'name'>;
+
+/**
+ * A repair in waves is one change. Returns the key that its actions share: those of one name, in the first plan that uses it
+ * on each fault of a storm. A repeat on the same fault, and a command that the model wrote, count by themselves.
+ */
+function stormRepairKeys({ facts: { history, stormIdOf } }: GuardContext): (change: Change) => string | undefined {
+  const firstDecisions = lazily(
+    () => new Map(history.toReversed().map(({ incidentId, name, decisionId }) => [`${incidentId} ${name}`, decisionId])),
+  );
+  return ({ decisionId, incidentId, name }) => {
+    const stormId = incidentId ? stormIdOf?.(incidentId) : undefined;
+    if (stormId === undefined || name === null || isWrittenAction(name)) return undefined;
+    return (firstDecisions().get(`${incidentId} ${name}`) ?? decisionId) === decisionId ? `${stormId} ${name}` : undefined;
+  };
 }
 
 function isChange(step: { readonly action: ActionSpec }): boolean {

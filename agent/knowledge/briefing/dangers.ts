@@ -1,3 +1,4 @@
+import { partsOf } from '../storms.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { hasUndoStep } from '../../../model/plans/moves.ts';
 import { isMigrationWarning } from '../../../model/plans/plan-evidence.ts';
@@ -29,6 +30,7 @@ export function isDangerCheck(check: GuardCheck): boolean {
 /** How a plan could do harm: a migration, then the loss of data, then the rest. */
 export function dangersOf({ knowledge }: { readonly knowledge: Knowledge }, decision: Decision): Statement[] {
   const { plan, verdict } = decision;
+  if (plan.parts) return distinctLines(partsOf(knowledge, plan).flatMap((part) => dangersOf({ knowledge }, part)));
   const measured = verdict?.dangers ?? [];
   const checks = (verdict?.checks ?? []).filter(isDangerCheck);
   const risksData = ({ code }: GuardCheck) => code === 'GUARD_DATA_LOSS' || code === 'GUARD_OLDER_VERSION';

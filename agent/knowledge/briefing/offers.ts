@@ -1,3 +1,5 @@
+import { type IncidentId } from '../../../model/entity.ts';
+import { decidingFaultOf, isPlanOfIncident, isStorm, type StormIncident } from '../storms.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
@@ -13,10 +15,10 @@ import { isRuledOutByModel } from '../model-answer.ts';
 import { writtenLinesOf } from './written-lines.ts';
 import { isWholeOnPage } from './written-page.ts';
 
-const requestsOf = ({ decisions }: Knowledge, incidentId: string): Decision[] => [
-  ...decisions
+const requestsOf = (knowledge: Knowledge, incidentId: IncidentId): Decision[] => [
+  ...knowledge.decisions
     .values()
-    .filter(({ plan, approval }) => plan.incidentId === incidentId && approval?.state === 'requested'),
+    .filter(({ plan, approval }) => approval?.state === 'requested' && isPlanOfIncident(knowledge, plan, incidentId)),
 ];
 
 /**
@@ -24,6 +26,7 @@ const requestsOf = ({ decisions }: Knowledge, incidentId: string): Decision[] =>
  * One that the model has ruled out is not advised.
  */
 export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decision | null {
+  if (isStorm(incident)) return offeredRepairOfStorm(knowledge, incident);
   const last = lastDecision(knowledge, incident);
   const isDropped = last?.approval?.state === 'superseded' || last?.approval?.state === 'withdrawn';
   const open = last !== null && last.outcome === null && !isDropped && !isPageOnlyPlan(last.plan) ? last : null;
@@ -34,6 +37,17 @@ export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decis
     ...(open && incident.pendingRecovery === undefined ? [open] : []),
   ];
   return offers.find(({ plan }) => !isRuledOutByModel(knowledge, plan)) ?? null;
+}
+
+/** Without a request, one fault's plan stands for those that run unattended or are blocked. */
+function offeredRepairOfStorm(knowledge: Knowledge, storm: StormIncident): Decision | null {
+  const requests = requestsOf(knowledge, storm.id);
+  const last = lastDecision(knowledge, storm);
+  const approved = last?.approval?.state === 'approved' && last.outcome === null ? last : undefined;
+  const fault = decidingFaultOf(knowledge, storm);
+  const ofFault = fault && offeredRepairOf(knowledge, fault);
+  const unasked = ofFault?.approval?.state === 'requested' ? null : ofFault;
+  return requests.find(({ plan }) => isWrittenPlan(plan)) ?? requests[0] ?? approved ?? unasked ?? null;
 }
 
 const othersMax = 2;
@@ -52,8 +66,8 @@ export function approvalLines(knowledge: Knowledge, decision: Decision): Stateme
     const command = statement('command', { command: `homeostat approve ${named}` });
     return [templated(phrase('If you agree with all of this text, run:')), command, ...alsoWaiting];
   }
-  // The hash binds the approval to the diff that the reader has seen.
-  const hash = patchReviewOf(plan) === null ? '' : ` --plan ${plan.planHash.slice(0, 12)}`;
+  // The hash binds the approval to the diff or the targets that the reader has seen.
+  const hash = patchReviewOf(plan) === null && plan.parts === undefined ? '' : ` --plan ${plan.planHash.slice(0, 12)}`;
   const name = others.length === 0 ? plan.incidentId : id;
   const confirmation = [
     templated(
@@ -64,6 +78,7 @@ export function approvalLines(knowledge: Knowledge, decision: Decision): Stateme
     statement('command', { command: confirmedApprovalCommand(name, plan.planHash) }),
   ];
   return [
+    ...(plan.parts ? [templated(phrase('Every target is listed by: {0}'), `homeostat why ${id}`)] : []),
     templated(phrase('If you agree with this repair, run:')),
     statement('command', { command: `homeostat approve ${name}${hash}` }),
     ...(needsConfirmation(plan.risk) ? confirmation : []),

@@ -1,3 +1,4 @@
+import { partsOf } from '../storms.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
@@ -11,7 +12,7 @@ import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { percentText } from '../../../model/text.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
-import type { Decision } from '../knowledge.ts';
+import { type Decision, type Knowledge } from '../knowledge.ts';
 import { fieldLines } from './changes.ts';
 import { isDangerCheck } from './dangers.ts';
 import { distinctLines } from './plain-words.ts';
@@ -35,17 +36,18 @@ export interface RepairSummary {
 }
 
 export function summarizeRepair(
-  { inventory }: { readonly inventory?: Inventory | null },
+  { inventory, knowledge }: { readonly inventory?: Inventory | null; readonly knowledge?: Knowledge },
   { plan, verdict, approval }: Decision,
   dangers: readonly Statement[],
 ): RepairSummary {
   const asks = verdict !== null && (verdict.effect === 'ask' || approval?.state === 'requested');
-  const downtime = downtimeOf(plan, verdict);
+  const parts = plan.parts && knowledge ? partsOf(knowledge, plan) : [{ verdict }];
+  const downtime = downtimeOf(plan, parts.flatMap((part) => part.verdict?.checks ?? []));
   const [reason = null, ...others] = asks ? reasonsToAsk(verdict, dangers.length > 0) : [];
   return {
     title: planTitleOf(plan),
     basis: isWrittenPlan(plan) ? null : (plan.move?.why ?? (plan.proposal ? plan.summary : null)),
-    diff: diffOf(plan, inventory),
+    diff: plan.parts ? [plan.summary] : diffOf(plan, inventory),
     written: writtenPageLines(writtenLinesOf({ inventory }, { plan, verdict, approval }), plan),
     downtime,
     reason,
@@ -82,8 +84,8 @@ function diffOf(plan: Plan, inventory: Inventory | null | undefined): Statement[
 
 const limitPaths = { memoryBytes: 'limits.memory', cpuCores: 'limits.cpu' };
 
-function downtimeOf({ steps, blastRadius, inTurn }: Plan, verdict: Verdict | null): Statement[] {
-  const outages = (verdict?.checks ?? []).filter(({ name }) => name === 'stateAfter.downtime');
+function downtimeOf({ steps, blastRadius, inTurn }: Plan, checks: readonly GuardCheck[]): Statement[] {
+  const outages = checks.filter(({ name }) => name === 'stateAfter.downtime');
   if (outages.length > 0) return distinctLines(outages.map(({ why }) => why));
   // Nobody knows what a command interrupts.
   if (steps.some(({ action }) => action.name === 'command.run')) return [];

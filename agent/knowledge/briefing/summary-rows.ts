@@ -7,6 +7,7 @@ import { type FaultSummary, inOwnersNames } from './summary.ts';
 const labels = {
   danger: phrase('Danger'),
   impact: phrase('Impact'),
+  affected: phrase('Affected'),
   cause: phrase('Cause'),
   changed: phrase('Changed'),
   evidence: phrase('Evidence'),
@@ -45,6 +46,7 @@ export function summaryRows(summary: FaultSummary, next: readonly Statement[] = 
   const lines: Record<SummaryKey, readonly Statement[]> = {
     danger: summary.dangers,
     impact: summary.isHarmKnown ? dated(summary.impact) : summary.impact,
+    affected: summary.affected,
     // The model's words later replace the whole of its line.
     cause: summary.isHarmKnown || summary.causeBy === 'model' ? summary.cause : dated(summary.cause),
     changed: summary.changed,

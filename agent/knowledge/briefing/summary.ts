@@ -1,3 +1,4 @@
+import { affectedLines } from './affected.ts';
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
 import { hasTemplate, type Statement } from '../../../model/statement.ts';
 import { titleCauseOf } from '../incident-title.ts';
@@ -15,6 +16,8 @@ import type { SummaryScope, SummarySubject } from './summary-subject.ts';
 export interface FaultSummary extends FaultExplanation {
   /** How the repair could do harm, the worst first. No rendering may leave one out. */
   readonly dangers: readonly Statement[];
+  /** For a storm: its workloads, counted and named. */
+  readonly affected: readonly Statement[];
   /** The earlier incident that this one repeats, with its cure. */
   readonly earlier: readonly Statement[];
   readonly repair: RepairSummary | null;
@@ -33,6 +36,7 @@ export function summarizeFault(scope: SummaryScope, subject: SummarySubject): Fa
   return {
     ...explanation,
     dangers,
+    affected: affectedLines(incident),
     earlier: earlierFaultLines(
       scope.knowledge,
       incident ?? (decision ? scope.knowledge.incidents.get(decision.plan.incidentId) : undefined),

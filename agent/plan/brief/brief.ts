@@ -1,3 +1,4 @@
+import { stormOf } from '../../knowledge/storms.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { inLanguage } from '../../../model/messages/language.ts';
@@ -229,6 +230,7 @@ function openingOf(scope: BriefScope, prefix: string): string[] {
     incident &&
       isOnlyPredicted(scope.agent.knowledge, incident) &&
       `Answer only about this forecast, since every other has a request of its own: ${scope.quote(incident.title, 140)}`,
+    stormLineOf(scope),
     `A→B compares before (${span(nowMs - before.fromMs)} to ${ago(scope, before.toMs)}) with now (the last ${span(nowMs - now.fromMs)}). A single value has not changed, and ? was not measured.`,
     prefix !== '' && `Names are mostly written without their prefix ${scope.quote(prefix, 70)}`,
     others.length > 0 && `${others.length} workloads are left out, as less relevant or as another team's.`,
@@ -236,6 +238,14 @@ function openingOf(scope: BriefScope, prefix: string): string[] {
       'The values of settings, the inspections and some metrics are left out: they need the right to inspect.',
   ];
   return lines.flatMap((line) => (line ? oneLine(line) : []));
+}
+
+/** The brief shows one fault of a storm. A risk that the reply names holds for the repair of all. */
+function stormLineOf({ agent, incident }: BriefScope): string | undefined {
+  const { storm, workloadIds = [] } = (incident && stormOf(agent.knowledge, incident.id)) ?? {};
+  if (storm === undefined) return undefined;
+  const shared = [...new Set(storm.shared.map(({ kind }) => `a ${kind}`))].join(' and ');
+  return `This is one of ${storm.faultIds.length} faults in ${workloadIds.length} workloads that began together and share ${shared}. You are asked about this one only, and the others get the same kind of repair in waves.`;
 }
 
 function scopeOf(agent: BriefSources, topology: Topology, request: BriefRequest): BriefScope {

@@ -1,3 +1,4 @@
+import { leadFaultOf } from '../../knowledge/storms.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Brief } from '../../../model/plans/brief.ts';
@@ -13,13 +14,14 @@ export interface BriefReader {
   readonly mayInspect?: boolean | undefined;
 }
 
-/** The brief of an incident with its menu. Every front end gets it from here. */
+/** The brief of an incident with its menu. A storm's is that of its lead fault. Every front end gets it from here. */
 export function incidentBriefOf(
   agent: AgentStateForPlanner,
-  incident: Incident,
+  named: Incident,
   reader: BriefReader,
   nowMs: number,
 ): Brief {
+  const incident = leadFaultOf(agent.knowledge, named);
   const mayRead = (entity: EntityRef) => reader.mayRead(entity);
   const workloadIds = workloadsOfBrief(agent, incident, nowMs, mayRead);
   // Nothing is left to choose for an incident that is over.

@@ -1,3 +1,6 @@
+import { sum } from '../../../model/statistics.ts';
+import { type IncidentId } from '../../../model/entity.ts';
+import { type StormIncident, stormOf } from '../../knowledge/storms.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
@@ -40,6 +43,7 @@ const settleAfterResultMs = 2 * secondMs;
 /** New symptoms alone do not repeat a request sooner than this. */
 const symptomPauseMs = { withoutOffer: 30 * secondMs, withOffer: 3 * minuteMs };
 const requestsPerHourMax = 8;
+const requestsPerStormMax = 3;
 /** A SEV4 alert is mostly a passing anomaly, and an investigation with tools costs far more than a brief. */
 const minorAlertAgeMsMin = 2 * minuteMs;
 
@@ -50,14 +54,52 @@ const minorAlertAgeMsMin = 2 * minuteMs;
  */
 export function askModelToPlan(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   if (!agent.options.advice?.plans) return;
-  const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => groupOf(agent, incident, nowMs));
+  const groups = Map.groupBy(openIncidents(agent.knowledge), (incident) => {
+    const group = groupOf(agent, incident, nowMs);
+    return group && (incident.stormId ?? group);
+  });
   for (const [group, incidents] of groups) {
+    const storm = group === null ? undefined : stormOf(agent.knowledge, incidents[0]!.id);
+    if (storm !== undefined) {
+      askAboutStorm(agent, log, storm, incidents, nowMs);
+      continue;
+    }
     const leader = group === null ? undefined : leaderOf(agent, incidents);
     for (const incident of incidents.filter((one) => one !== leader))
       Object.assign(incidentPlanningOf(agent.planner, incident.id).turns, { current: null, ledBy: leader?.id ?? null });
     if (leader !== undefined) advanceTurn(agent, log, leader, briefedFactsOf(agent, incidents), nowMs);
   }
 }
+
+/**
+ * The model is asked about one fault of a storm, and at most three times. The rules plan for the others, once they have waited
+ * for the first reply.
+ */
+function askAboutStorm(
+  agent: AgentStateForPlanner,
+  log: StepLog,
+  { storm }: StormIncident,
+  faults: readonly Incident[],
+  nowMs: number,
+): void {
+  const turnsOf = (id: IncidentId) => incidentPlanningOf(agent.planner, id).turns;
+  const repliesTo = (id: IncidentId) => agent.knowledge.drafts.get(id)?.length ?? 0;
+  const asked = sum(storm.faultIds.map((id) => Math.max(repliesTo(id), agent.planner.byIncident.get(id)?.turns.sentAtMs.length ?? 0)));
+  const hasReply = storm.faultIds.some(repliesTo);
+  const leader =
+    faults.find(({ id }) => turnsOf(id).current?.isSent) ?? faults.find(({ id }) => id === storm.leadId) ?? faults[0]!;
+  for (const { id } of faults.filter((one) => one !== leader))
+    Object.assign(turnsOf(id), { current: null, ledBy: hasReply ? null : leader.id });
+  const turns = turnsOf(leader.id);
+  // While the repair goes on, a fault that has only come to the front says nothing new.
+  const isRepeat = hasReply && repliesTo(leader.id) === 0 && hasRunningPlan(agent, storm.faultIds);
+  if (turns.current?.isSent || (asked < requestsPerStormMax && !isRepeat))
+    advanceTurn(agent, log, leader, briefedFactsOf(agent, [leader]), nowMs, asked < requestsPerStormMax);
+  else Object.assign(turns, { current: null, ledBy: null });
+}
+
+const hasRunningPlan = ({ executions }: AgentStateForPlanner, ids: readonly IncidentId[]): boolean =>
+  executions.plans().some(({ incidentId }) => ids.includes(incidentId));
 
 /** Whether a request is under way, or the check of its steps. Steps that only have to wait hold nothing up. */
 function isAnswering({ proposals }: AgentStateForPlanner, { id }: Incident): boolean {
@@ -163,6 +205,7 @@ function advanceTurn(
   incident: Incident,
   facts: readonly BriefedFact[],
   nowMs: number,
+  mayAsk = true,
 ): void {
   const { turns } = incidentPlanningOf(agent.planner, incident.id);
   const isBusy = isAnswering(agent, incident);
@@ -170,7 +213,7 @@ function advanceTurn(
   turns.sentAtMs = turns.sentAtMs.filter((atMs) => Math.abs(nowMs - atMs) < hourMs);
   const hasReplied = turns.current?.isSent && !isBusy;
   if (turns.current !== null && (hasReplied || nowMs >= turns.current.endsAtMs)) turns.current = null;
-  if (turns.current?.isSent || isBusy) return;
+  if (turns.current?.isSent || isBusy || !mayAsk) return;
   const news = newsAmong(agent, incident, facts, nowMs);
   if (news === null || (news !== 'result' && isSpared(agent, incident))) {
     turns.current = null;

@@ -196,7 +196,7 @@ function approvalOfProposal({ guard }: AgentStateForProposals, plan: Plan, verdi
 }
 
 /** Requests the approval of a plan that is offered again. A denial records nothing, so the operator can ask once it has ended. */
-function decideAgain(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, nowMs: number): Result {
+export function decideAgain(agent: AgentStateForProposals, log: StepLog, unnumbered: Plan, nowMs: number): Result {
   const { knowledge, proposals, planner, guard } = agent;
   const { incidentId } = unnumbered;
   const { decisionId, by } = unnumbered.offeredAgain!;

@@ -1,9 +1,15 @@
+import { phrase } from '../../../model/messages/language.ts';
+import { type Operator } from '../../../model/plans/approval.ts';
+import { type Plan } from '../../../model/plan.ts';
+import { type Knowledge, type Decision } from '../../knowledge/knowledge-types.ts';
+import { type IncidentId, noIncident } from '../../../model/entity.ts';
+import { isStorm, openFaultsOfStorm, partsOf } from '../../knowledge/storms.ts';
 import type { AgentCommand, CommandRequest, CommandResult, ProposalCommand } from '../../../model/command.ts';
-import { type Statement, statement } from '../../../model/statement.ts';
+import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import type { StepLog } from '../../step-log.ts';
 import { askModelNow } from '../model/trigger.ts';
-import { submitProposal, whyClosedToProposals } from './admit.ts';
+import { submitProposal, whyClosedToProposals, decideAgain } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, proposalContext } from './context.ts';
 import { listMoves } from './list-moves.ts';
@@ -28,20 +34,21 @@ export function runProposalCommand(
   { command, person: operator, idempotencyKey }: CommandRequest & { readonly command: ProposalCommand | OfferAgain },
   nowMs: number,
 ): CommandResult<Statement> | null {
-  if (command.type === 'offer-again') return offerAgain(agent, { command, person: operator, idempotencyKey }, nowMs);
+  if (command.type === 'offer-again') return offerAgain(agent, log, { command, person: operator, idempotencyKey }, nowMs);
   const isQuery = command.type === 'list-moves' || (command.type === 'propose' && command.dryRun);
   const refused =
     checkRateLimit(agent, operator.id, isQuery, nowMs) ??
     (isQuery ? null : whyClosedToProposals(agent, command.incidentId, nowMs));
   const contextOf = command.type === 'draft-plan' ? investigationContext : proposalContext;
-  const context = refused ?? contextOf(agent, command.incidentId, nowMs);
+  const incidentId = faultIdFor(agent.knowledge, command);
+  const context = refused ?? contextOf(agent, incidentId, nowMs);
   if (isProposalRefusal(context)) return context;
   const caller = { personId: operator.id, idempotencyKey };
   switch (command.type) {
     case 'list-moves':
       return listMoves(agent, context, caller, command.origin === 'mcp' ? operator : null);
     case 'propose': {
-      const { incidentId, proposal, origin, model, dryRun } = command;
+      const { proposal, origin, model, dryRun } = command;
       const proposer = { source: origin, by: operator, ...(model !== undefined && { model }) };
       const { patch, undo } = proposal;
       if (patch !== undefined)
@@ -63,28 +70,49 @@ export function runProposalCommand(
  * Queues a rejected or expired plan as a new decision, which is rehearsed, checked and judged by the guard like any
  * other. Returns null if it was queued.
  */
+/** A storm has no plan of its own. A proposal joins the fault of its target, and any other command is about the lead fault. */
+function faultIdFor(knowledge: Knowledge, { type, incidentId }: ProposalCommand): IncidentId {
+  const storm = knowledge.incidents.get(incidentId);
+  if (!isStorm(storm) || storm.resolvedAtMs !== null) return incidentId;
+  if (type === 'propose') return noIncident;
+  const open = openFaultsOfStorm(knowledge, storm);
+  return (open.find(({ id }) => id === storm.storm.leadId) ?? open[0] ?? storm).id;
+}
+
 function offerAgain(
   agent: AgentStateForProposals,
+  log: StepLog,
   { command, person, idempotencyKey }: CommandRequest & { readonly command: OfferAgain },
   nowMs: number,
-): ProposalRefusal | null {
+): CommandResult<Statement> | null {
   const earlier = checkRateLimit(agent, person.id, false, nowMs) ?? closedRequestOf(agent.knowledge, command.id);
   if (isProposalRefusal(earlier)) return earlier;
   const refused =
     whyClosedToProposals(agent, earlier.plan.incidentId, nowMs) ??
     whyNotOfferedAgain(agent.knowledge, agent.monitor.inventory, earlier);
   if (refused !== null) return refused;
+  if (earlier.plan.parts === undefined) {
+    const plan = repeatOf(earlier, person, nowMs);
+    return submitProposal(agent, { plan, dryRun: false, caller: { personId: person.id, idempotencyKey } }, nowMs);
+  }
+  // The parts of a storm's request keep their rehearsals, which would take minutes to repeat. A new request gathers them.
+  const results = partsOf(agent.knowledge, earlier.plan).map((part) => decideAgain(agent, log, repeatOf(part, person, nowMs), nowMs));
+  const count = results.filter(({ ok }) => ok).length;
+  const text = phrase('{0} of the {1} plans of {2} are offered again, and one request will hold them in a moment');
+  return count === 0 && results[0] ? results[0] : { ok: true, message: templated(text, count, results.length, earlier.id) };
+}
+
+function repeatOf(earlier: Decision, person: Operator, nowMs: number): Plan {
   // The operator asks for it now, and no later decision would tell when it is due.
   const { waits: _, prevents, ...kept } = earlier.plan;
-  const plan = {
+  return {
     ...kept,
     ...(prevents && { prevents: { ...prevents, leftMs: Math.max(0, kept.atMs + prevents.leftMs - nowMs) } }),
     // The guard must not find the earlier answer. A proposal gets its number with its verdict.
     decisionId: 'D-0',
     atMs: nowMs,
     offeredAgain: { decisionId: earlier.id, by: person },
-  } as const;
-  return submitProposal(agent, { plan, dryRun: false, caller: { personId: person.id, idempotencyKey } }, nowMs);
+  };
 }
 
 function checkRateLimit(

@@ -1,3 +1,4 @@
+import { checkClusterSize } from '../../../daemon/cluster-size.ts';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import stringWidth from 'string-width';
@@ -89,6 +90,7 @@ async function checkCluster(io: CliIo, config: Config, policy: Policy | null): P
     ...(await checkCustomActions(config, policy, io.integrations)),
     ...(await checkClusterNames(config, policy, io.integrations)),
     ...(await checkMeasuredWork(io, config)),
+    ...(await checkClusterSize(config, io.integrations)),
   ];
 }
 

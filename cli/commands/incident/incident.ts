@@ -1,3 +1,4 @@
+import { stormSections } from '../../../views/storm.ts';
 import { conditionLines, diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
@@ -167,7 +168,9 @@ export function incidentText(
     t`${incident.id}  severity ${incident.severity}  ${appendIncidentResolution(end, incident)}`,
     ...wrap([view.headline ?? incident.title]),
     '',
+    ...(view.stormId ? [t`It is one fault of the storm ${view.stormId}.`] : []),
     ...summaryLines(view, width),
+    ...stormSections(view.storm).flatMap(({ title, lines }) => ['', title.toUpperCase(), ...wrap(lines.map((line) => `  ${line}`))]),
     ...incidentLinkLines(pageUrl, incident.id),
   ];
   const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];

@@ -1,3 +1,5 @@
+import { defaultOwnMemoryBytes } from '../../../config/schema.ts';
+import { clusterSizeAdvice } from '../../../daemon/cluster-size.ts';
 import type { LocalStack } from '../../../agent/integration.ts';
 import { discoverStack } from '../../../daemon/discovery/discover-stack.ts';
 import { type JoinedScans, joinScans } from '../../../daemon/discovery/join-scans.ts';
@@ -92,6 +94,7 @@ export async function discover(
     { clusterId, profiles },
   );
   const stack = discoverStack(joined, profiles, options.looks === true ? lookPermissions : undefined);
+  const size = clusterSizeAdvice(joined.monitor.observedInventory?.instances.length ?? 0, defaultOwnMemoryBytes);
   return {
     scans: scans
       .map((scan, index) => ({
@@ -109,6 +112,6 @@ export async function discover(
     stack,
     hasOwnProfiles: profileFolders.length > 0,
     ports: publishedPortsOf(joined, stack),
-    notes: outcomes.flatMap((outcome) => outcome?.notes ?? []),
+    notes: [...outcomes.flatMap((outcome) => outcome?.notes ?? []), ...(size ? [`${size.says}; ${size.fix}`] : [])],
   };
 }

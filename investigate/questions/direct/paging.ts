@@ -1,6 +1,6 @@
 import { harmPagesAfterMs } from '../../../agent/analyze/incidents/timing.ts';
 import { isUnattendedChange } from '../../../agent/knowledge/attempts.ts';
-import { externalSilenceOf } from '../../../agent/knowledge/incident-queries.ts';
+import { externalSilenceOf, listedIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { t } from '../../../model/messages/language.ts';
 import { durationText, formatTimeOfDay } from '../../../model/text.ts';
@@ -44,7 +44,7 @@ function askedIncidents(query: RecordQuery): Incident[] {
   const named = reference && findIncidentByReference(query, reference);
   if (named) return [named];
   if (entities[0] !== undefined) return relatedIncidents({ ...query, entity: entities[0] });
-  const recent = [...knowledge.incidents.values()].filter(
+  const recent = listedIncidents(knowledge).filter(
     ({ resolvedAtMs, resolution }) => resolution !== 'merged' && nowMs - (resolvedAtMs ?? nowMs) < (backMs ?? dayMs),
   );
   const open = recent.filter(({ resolvedAtMs }) => resolvedAtMs === null);

@@ -1,5 +1,5 @@
 import { datedSignal } from '../../../agent/knowledge/dated-figures.ts';
-import { openIncidents } from '../../../agent/knowledge/incident-queries.ts';
+import { openListedIncidents, listedIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../../agent/knowledge/incident-start.ts';
 import { isInInventory } from '../../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
@@ -216,8 +216,8 @@ export function answerIncidents(query: LiveQuery): DirectAnswer {
   const { knowledge, nowMs, backMs } = query;
   const all =
     backMs === null
-      ? openIncidents(knowledge)
-      : [...knowledge.incidents.values()].filter(({ resolvedAtMs }) => (resolvedAtMs ?? nowMs) >= nowMs - backMs);
+      ? openListedIncidents(knowledge)
+      : listedIncidents(knowledge).filter(({ resolvedAtMs }) => (resolvedAtMs ?? nowMs) >= nowMs - backMs);
   const details = all
     .filter(isOwnOf(query))
     .toSorted((a, b) => a.severity - b.severity)

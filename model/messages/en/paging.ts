@@ -27,6 +27,7 @@ const unblockHints: Readonly<Partial<Record<ReasonCode, string>>> = {
   GUARD_HELD: phrase('the end of the hold'),
   GUARD_BREAKER: phrase('a reset by an admin'),
   GUARD_IN_FLIGHT: phrase('completion of the running plan'),
+  GUARD_NEXT_WAVE: phrase('nothing; it goes ahead in a later wave'),
   GUARD_NOBODY_TO_ASK: phrase('approvers in the policy'),
   APPROVAL_EXPIRED: phrase('an approval, when it is requested again'),
   GUARD_CAPACITY: phrase('another replica, or a limit for this workload under limits.workloads in the policy'),

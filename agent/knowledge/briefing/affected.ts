@@ -1,0 +1,14 @@
+import type { Incident } from '../../../model/incident.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import { someNamesOf } from '../../../model/plans/plan-title.ts';
+import { type Statement, templated } from '../../../model/statement.ts';
+
+/** A page must fit a phone. The incident's own screen lists them all. */
+const namesMax = 10;
+
+/** Counts and names the workloads of a storm. Empty for any other incident. */
+export function affectedLines(incident: Incident | undefined): Statement[] {
+  const { storm, workloadIds = [] } = incident ?? {};
+  if (storm === undefined || workloadIds.length === 0) return [];
+  return [templated(phrase('{0} workload(s): {1}'), workloadIds.length, someNamesOf(workloadIds, namesMax))];
+}

@@ -1,0 +1,183 @@
+import { describe, expect, test } from 'vitest';
+import { evaluatePlan } from '../../../agent/guard/guard.ts';
+import { approvalParts, unshownTextRefusal } from '../../../chatops/approval-message.ts';
+import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { buildApprovalCard } from '../../../views/approval-card/approval-card.ts';
+import { operator, range, StormCluster } from './storm-cluster.ts';
+
+const asking = { extends: 'ask@2' };
+const firstReplicas = (numbers: readonly number[]) => numbers.map((n) => `w${n}-1`).sort();
+const untilFirstWave = (cluster: StormCluster) => cluster.run(60, () => cluster.actions.length > 0);
+const sourcesOf = ({ agent, nowMs }: StormCluster) => ({ knowledge: agent.knowledge, inventory: agent.monitor.inventory, nowMs });
+
+describe('an unattended repair', () => {
+  test('runs in growing waves, and sends one notice and no page', () => {
+    const cluster = new StormCluster(30).crash(range(24)).run(180);
+    expect(cluster.waveSizes()).toEqual([3, 18, 3]);
+    expect(cluster.restartedIds).toEqual(firstReplicas(range(24)));
+    expect(cluster.incidents()).toMatchObject([{ state: 'resolved', resolution: 'recovered' }]);
+    expect(cluster.sent.map(({ kind, title }) => [kind, renderStatement(title)])).toEqual([
+      ['notice', expect.stringContaining('24 of 24')],
+    ]);
+  });
+
+  test('goes on although one plan of a wave has failed', () => {
+    const cluster = untilFirstWave(new StormCluster(16).crash(range(8)));
+    cluster.incurable.add(cluster.restartedIds[0]!);
+    expect(new Set(cluster.run(70).restartedIds).size).toBe(8);
+  });
+
+  test('stops when a wave does not help, pages once, and goes on only after an approval', () => {
+    const cluster = untilFirstWave(new StormCluster(16).crash(range(10)));
+    for (const id of cluster.restartedIds) cluster.incurable.add(id);
+    cluster.run(200);
+    expect(new Set(cluster.restartedIds).size).toBe(3);
+    expect(cluster.pageCount).toBe(1);
+    const card = buildApprovalCard(sourcesOf(cluster), cluster.requests()[0]!.id)!;
+    expect(card.rows.find(({ key }) => key === 'warning')!.lines.join()).toContain('has not helped');
+    cluster.incurable.clear();
+    expect(new Set(cluster.answer().run(120).restartedIds).size).toBe(10);
+  });
+
+  test('finds its wave again after a restart of the agent', () => {
+    const cluster = untilFirstWave(new StormCluster(16).crash(range(10))).run(6).restart().run(10);
+    expect(cluster.actions).toHaveLength(3);
+    expect(cluster.run(180).restartedIds).toEqual(firstReplicas(range(10)));
+  });
+
+  test('counts as one change, so it fits a small budget and leaves room for another', () => {
+    const limits = { changeBudget: { perCluster: '2 per 1h' }, recovery: { setAside: [], keep: ['changeBudget'] } };
+    const cluster = new StormCluster(16, { limits }).crash(range(8)).run(150);
+    expect(cluster.actions).toHaveLength(8);
+    expect(cluster.crash([12]).run(60).crash([13]).run(60).restartedIds).toEqual(firstReplicas([...range(8), 12]));
+  });
+
+  test('keeps to the limit on targets that the owner has written', () => {
+    const cluster = new StormCluster(16, { limits: { targetsAtOnce: 2 } }).crash(range(6)).run(200);
+    expect(Math.max(...cluster.waveSizes())).toBe(2);
+    expect(cluster.actions).toHaveLength(6);
+    expect(cluster.pageCount).toBe(0);
+  });
+});
+
+describe.each([
+  ['unattended', () => new StormCluster(16).crash(range(8))],
+  ['approved', () => new StormCluster(16, asking).crash(range(8)).untilAsked().answer()],
+])('between the waves of an %s repair', (_, start) => {
+  test('STOP ends it', () => {
+    const cluster = untilFirstWave(start()).run(6);
+    cluster.agent.guard.stop = 'STOP';
+    expect(cluster.run(100).actions).toHaveLength(3);
+  });
+
+  test('a hold spares its target, and no other', () => {
+    const cluster = untilFirstWave(start()).run(6);
+    const id = firstReplicas(range(8)).find((one) => !cluster.restartedIds.includes(one))!;
+    cluster.order({ type: 'hold', entity: { kind: 'instance', id }, forMs: 3_600_000, why: 'debugging' }).run(100);
+    expect(cluster.restartedIds).toEqual(firstReplicas(range(8)).filter((one) => one !== id));
+  });
+
+  test('a silence of the storm ends it for every fault', () => {
+    const cluster = untilFirstWave(start()).run(6);
+    cluster.order({ type: 'silence', incidentId: cluster.incidents()[0]!.id, forMs: 3_600_000, why: 'mine' });
+    expect(cluster.run(100).actions).toHaveLength(3);
+  });
+});
+
+describe('a storm that needs a person', () => {
+  test('sends one page, shows every target on one card, and is repaired by one approval', () => {
+    const cluster = new StormCluster(30, asking).crash(range(24)).untilAsked();
+    const [request, ...others] = cluster.requests();
+    expect(others).toEqual([]);
+    expect(cluster.pages).toEqual([expect.stringContaining(`--plan ${request!.planHash.slice(0, 12)}`)]);
+    const sources = sourcesOf(cluster);
+    const { plan } = cluster.agent.knowledge.decisions.get(request!.id)!;
+    const shown = [buildApprovalCard(sources, request!.id)!.rows.find(({ key }) => key === 'change'), approvalParts(sources, plan)];
+    for (const text of shown.map((one) => JSON.stringify(one)))
+      expect([...new Set(text.match(/w\d+-\d/g))].sort()).toEqual(firstReplicas(range(24)));
+    expect(cluster.run(20).actions).toEqual([]);
+    expect(cluster.answer().run(180).waveSizes()).toEqual([3, 18, 3]);
+    expect(cluster.sent).toHaveLength(1);
+    expect(cluster.incidents()).toMatchObject([{ state: 'resolved' }]);
+    expect(cluster.agent.knowledge.decisions.get(request!.id)!.outcome?.result).toBe('succeeded');
+  });
+
+  test('has its approval cover no fault that came after the card', () => {
+    const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
+    const [request] = cluster.requests();
+    cluster.crash([10]).run(20).answer('approve', request).run(120);
+    expect(cluster.incidents()).toHaveLength(1);
+    expect(cluster.restartedIds).toEqual(firstReplicas(range(6)));
+    expect(cluster.requests().map(({ does }) => does.length)).toEqual([1]);
+  });
+
+  test('replaces an unanswered request with a larger one, and takes no answer to the old one', () => {
+    const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
+    const [old] = cluster.requests();
+    cluster.crash([10]).run(80);
+    expect(cluster.requests().map(({ does }) => does.length)).toEqual([7]);
+    expect(cluster.answer('approve', old).run(20).actions).toEqual([]);
+    expect(cluster.answer().run(100).actions).toHaveLength(7);
+  });
+
+  test('takes no approval with another hash, or from somebody who may not approve', () => {
+    const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
+    const request = cluster.requests()[0]!;
+    cluster.answer('approve', { ...request, planHash: '0'.repeat(64) }).answer('approve', request, 'unix:mallory');
+    expect(cluster.run(20).actions).toEqual([]);
+  });
+
+  test('needs as many approvers as each of its plans', () => {
+    const people = { oncall: { users: [operator, 'unix:li'] } };
+    const cluster = new StormCluster(16, { ...asking, people, approval: { need: 2 } }).crash(range(6)).untilAsked();
+    expect(cluster.answer().run(20).actions).toEqual([]);
+    expect(cluster.answer('approve', undefined, 'unix:li').run(100).actions).toHaveLength(6);
+  });
+
+  test('runs nothing after a rejection, until its request is offered again and approved', () => {
+    const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked().answer('deny').run(40);
+    expect([cluster.actions, cluster.requests()]).toEqual([[], []]);
+    cluster.order({ type: 'offer-again', id: cluster.incidents()[0]!.id }).untilAsked();
+    expect(cluster.answer().run(100).actions).toHaveLength(6);
+  });
+
+  test('starts no further wave once the approval is revoked', () => {
+    const cluster = new StormCluster(16, asking).crash(range(8)).untilAsked();
+    const { id } = cluster.requests()[0]!;
+    untilFirstWave(cluster.answer()).order({ type: 'revoke', decisionId: id, reason: null });
+    expect(cluster.run(100).actions).toHaveLength(3);
+  });
+
+  test('asks again when an approved wave does not help', () => {
+    const cluster = untilFirstWave(new StormCluster(16, asking).crash(range(10)).untilAsked().answer());
+    for (const id of cluster.restartedIds) cluster.incurable.add(id);
+    expect(cluster.run(200).actions).toHaveLength(3);
+    expect(cluster.requests()).toHaveLength(1);
+  });
+
+  test('keeps its approval while the waves run, but not through a pause', () => {
+    const policy = { ...asking, approval: { expires: '2m' }, limits: { targetsAtOnce: 1 } };
+    const approved = () => new StormCluster(16, policy).crash(range(6)).untilAsked().answer();
+    expect(approved().run(300).actions).toHaveLength(6);
+    const paused = untilFirstWave(approved()).order({ type: 'pause', now: false, why: 'wait' }).run(180);
+    expect(paused.order({ type: 'resume', why: 'go on' }).run(30).actions).toHaveLength(1);
+  });
+
+  test('never runs its request as a plan, and is not approved in a chat that cannot show every target', () => {
+    const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
+    const { plan } = cluster.agent.knowledge.decisions.get(cluster.requests()[0]!.id)!;
+    const verdict = evaluatePlan(cluster.agent, plan, 'apply', cluster.nowMs)!;
+    expect(verdict.checks).toContainEqual(expect.objectContaining({ name: 'waves', effect: 'deny' }));
+    expect(unshownTextRefusal(sourcesOf(cluster), plan)).toBeNull();
+    expect(unshownTextRefusal(sourcesOf(cluster), { ...plan, steps: range(100).flatMap(() => plan.steps) })).not.toBeNull();
+  });
+});
+
+test('an overloaded agent plans for a few faults at a time, and still repairs them all', () => {
+  const cluster = new StormCluster(16);
+  cluster.agent.analysis.shed = ['forecasts', 'inspections', 'planning'];
+  const { decisions } = cluster.agent.knowledge;
+  cluster.crash(range(10)).run(20, () => decisions.size > 0);
+  expect(decisions.size).toBe(3);
+  expect(cluster.run(150).restartedIds).toEqual(firstReplicas(range(10)));
+});
