@@ -1,4 +1,3 @@
-import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { Operator } from '../model/plans/approval.ts';
 import { createControlRecord } from '../model/record.ts';
@@ -7,6 +6,7 @@ import { closeIncident } from './analyze/incidents/resolve.ts';
 import { levelsToAccept } from './analyze/recovery/accepted-levels.ts';
 import { stopAfterStep } from './execute/executor.ts';
 import type { FeedbackScope } from './feedback.ts';
+import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { StepLog } from './step-log.ts';
 
 type Accept = Extract<AgentCommand, { type: 'accept' }> & { readonly person: Operator };

@@ -1,4 +1,3 @@
-import { partsOf } from './knowledge/storms.ts';
 import {
   type AgentCommand,
   type CommandRequest,
@@ -22,6 +21,7 @@ import { explainDecisionBlocks } from './knowledge/blocked-by.ts';
 import { silencedUntilMs } from './knowledge/incident-queries.ts';
 import type { Decision } from './knowledge/knowledge.ts';
 import { activeMuteOf } from './knowledge/notifications.ts';
+import { partsOf } from './knowledge/storms.ts';
 import { findEntities } from './monitor/find-entities.ts';
 import { handleLimitOverrideCommand } from './override.ts';
 import { isPatchCommand, runPatchCommand } from './patching/commands.ts';
@@ -311,7 +311,8 @@ function handleApprovalAnswer(
   // Each part checks the answer for itself: its own hash, its own approvers, and that it still asks.
   for (const { decisionId, planHash } of decision.plan.parts ?? []) {
     const asked = agent.knowledge.decisions.get(decisionId)?.approval;
-    const given = asked && answerApproval(asked, { ...command, planHash, person, liveGroups }, agent.guard.policy, nowMs);
+    const given =
+      asked && answerApproval(asked, { ...command, planHash, person, liveGroups }, agent.guard.policy, nowMs);
     if (given?.accepted) log.note(given.approval);
   }
   const { state, answers, need } = result.approval;

@@ -1,7 +1,7 @@
-import { type ShedWork } from '../model/alerts/load-shedding.ts';
 import type { Action } from '../model/action.ts';
 import type { PreflightResult } from '../model/actions/action-answer.ts';
 import type { KeptRepair } from '../model/actions/repair-steps.ts';
+import type { ShedWork } from '../model/alerts/load-shedding.ts';
 import type { FleetUpdate } from '../model/cluster/fleet.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';

@@ -1,5 +1,3 @@
-import { followStorms } from './storms/follow-storms.ts';
-import { awaitsWave } from './guard/waves.ts';
 import type { Action } from '../model/action.ts';
 import type { ActionId, DecisionId, EntityRef } from '../model/entity.ts';
 import type { Outcome } from '../model/outcome.ts';
@@ -48,6 +46,7 @@ import {
   newlyOpenedBreakerRecords,
 } from './guard/guard.ts';
 import { detectManualChanges } from './guard/manual-changes.ts';
+import { awaitsWave } from './guard/waves.ts';
 import { recordIncidentStates } from './incident-states.ts';
 import { actionHistory } from './knowledge/action-history.ts';
 import { instancesKilledSince } from './knowledge/exits.ts';
@@ -86,6 +85,7 @@ import { applyWrittenPreviews } from './plan/proposals/written-proposal.ts';
 import { storeTwinAnswer } from './plan/rehearsal/twin-requests.ts';
 import { repeatProposals } from './plan/sources/repeat-repairs.ts';
 import { StepLog } from './step-log.ts';
+import { followStorms } from './storms/follow-storms.ts';
 
 /**
  * One tick of the loop: monitor, analyze, plan, guard and execute over shared knowledge (MAPE-K; J. O. Kephart and D.

@@ -1,4 +1,3 @@
-import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { AgentCommand, BlockingLimit, CommandRequest, CommandResult } from '../model/command.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { phrase } from '../model/messages/language.ts';
@@ -11,8 +10,9 @@ import type { GuardCheck } from '../model/verdict.ts';
 import { type AgentStateForGuard, failedChecksOfPlan } from './guard/guard.ts';
 import { allowedOverrides, groupsAllowedToOverride, overridableLimitOf } from './guard/overrides.ts';
 import { explainDecisionBlocks, explainIncidentBlocks, explainRemediationBlock } from './knowledge/blocked-by.ts';
-import { lastDecision, remediationBlockFromGuardCheck, isDecisionBlocked } from './knowledge/blocks.ts';
+import { isDecisionBlocked, lastDecision, remediationBlockFromGuardCheck } from './knowledge/blocks.ts';
 import type { Decision } from './knowledge/knowledge.ts';
+import { isStorm, openFaultsOfStorm } from './knowledge/storms.ts';
 import type { OverridableLimit } from './policy/policy-schema.ts';
 import type { StepLog } from './step-log.ts';
 

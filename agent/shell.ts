@@ -1,4 +1,4 @@
-import { type ShedWork } from '../model/alerts/load-shedding.ts';
+import type { ShedWork } from '../model/alerts/load-shedding.ts';
 import type { CommandRequest, CommandResult } from '../model/command.ts';
 import type { ActionId } from '../model/entity.ts';
 import { currentDisplayLanguage, inLanguage, type Language } from '../model/messages/language.ts';

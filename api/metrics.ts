@@ -1,14 +1,19 @@
-import { type Incident } from '../model/incident.ts';
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { isCustomActionName } from '../model/actions/custom-action.ts';
 import { actionCatalogue } from '../model/actions.ts';
+import type { Incident } from '../model/incident.ts';
 import type { Outcome } from '../model/outcome.ts';
 import type { Approval } from '../model/plans/approval.ts';
 import type { JournalRow } from '../model/record.ts';
 import { wellKnownMetric } from '../model/telemetry/metrics.ts';
 import { agentModes, type Verdict } from '../model/verdict.ts';
-import { type AgentApi, type AgentResourceUsage, listedIncidents, runsInWaves } from '../views/agent-api.ts';
-import { isRequestIncident } from '../views/agent-api.ts';
+import {
+  type AgentApi,
+  type AgentResourceUsage,
+  isRequestIncident,
+  listedIncidents,
+  runsInWaves,
+} from '../views/agent-api.ts';
 import type { InvestigationTranscript } from '../views/answers/investigator.ts';
 import { createClusterGauges } from './cluster-metrics.ts';
 import { createNodeGroupGauges } from './node-metrics.ts';

@@ -1,4 +1,3 @@
-import { escapeForDisplay, formatAction } from '../model/text.ts';
 import { isCustomAction } from '../model/actions.ts';
 import type { IncidentId } from '../model/entity.ts';
 import type { Inventory } from '../model/inventory.ts';
@@ -6,6 +5,7 @@ import { t } from '../model/messages/language.ts';
 import { renderStatement } from '../model/messages/render-statement.ts';
 import { diffTooLong } from '../model/patches/patch-lines.ts';
 import type { Plan } from '../model/plan.ts';
+import { escapeForDisplay, formatAction } from '../model/text.ts';
 import { buildApprovalCard } from '../views/approval-card/approval-card.ts';
 import { riskTexts } from '../views/approval-card/text.ts';
 import type { ApprovalCard } from '../views/approval-card/types.ts';
@@ -98,7 +98,8 @@ export function planFacts({ knowledge }: SituationSources, card: ApprovalCard, r
         return whole(stormTargetsText(plan) ?? tooLongForChatText(`homeostat why ${card.id}`));
       // A declared command is shown whole, in as many fields as it takes.
       if (key === 'change' && plan.steps.some(({ action }) => isCustomAction(action))) return whole(joined);
-      if (key === 'warning' && plan.parts) return briefConsequences(card.id, lines).flatMap((line) => fact(label, line));
+      if (key === 'warning' && plan.parts)
+        return briefConsequences(card.id, lines).flatMap((line) => fact(label, line));
       const mayCut = joined.length <= valueCharsMax || !['warning', 'change', 'affects'].includes(key);
       return (mayCut ? [joined] : key === 'warning' ? lines : briefConsequences(card.id, lines)).flatMap((line) =>
         fact(label, line),

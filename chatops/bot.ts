@@ -1,9 +1,9 @@
-import { listedIncidents } from '../views/agent-api.ts';
 import type { AgentCommand, CommandResult } from '../model/command.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { currentDisplayLanguage, inLanguage, t, term } from '../model/messages/language.ts';
 import { escapeForDisplay } from '../model/text.ts';
 import { hourMs } from '../model/time.ts';
+import { listedIncidents } from '../views/agent-api.ts';
 import { approvalCardOf } from '../views/approval-card/approval-card.ts';
 import { approvalSubjectId, confirmsSubject } from '../views/approval-confirmation.ts';
 import { decisionView } from '../views/decision.ts';

@@ -1,6 +1,6 @@
-import { listedIncidents } from '../views/agent-api.ts';
 import type { IncidentId } from '../model/entity.ts';
 import { minuteMs } from '../model/time.ts';
+import { listedIncidents } from '../views/agent-api.ts';
 import { currentDecisions } from '../views/current-decisions.ts';
 import { sparedText } from '../views/situation/benefit.ts';
 import type { ChatBotOptions } from './bot-options.ts';

@@ -207,7 +207,11 @@ function decisionFacts(
     // The dangers lead the message.
     if (key === 'warning') return [{ key, label: t`Caution`, lines: lines.filter((line) => !dangers.includes(line)) }];
     if (key === 'asked') return [{ key, label: t`Asked`, lines: lines.slice(0, 1) }];
-    return key === 'downtime' || (key === 'change' && plan.parts !== undefined) || (key === 'affects' && (lines.length > 1 || !isHarmless)) ? [row] : [];
+    return key === 'downtime' ||
+      (key === 'change' && plan.parts !== undefined) ||
+      (key === 'affects' && (lines.length > 1 || !isHarmless))
+      ? [row]
+      : [];
   });
   const isToDo =
     decision.actions.size === 0 && outcome === null && (approval === null || approval.state === 'requested');

@@ -1,4 +1,3 @@
-import { reportOverload } from './own-problems/overload.ts';
 import type { Logger } from 'pino';
 import { type AgentOptions, createAgentState } from '../agent/agent-state.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
@@ -36,6 +35,7 @@ import { Looks } from './looks/looks.ts';
 import { ModelSupervisor } from './models/supervisor.ts';
 import { createIncidentTeamLookup, notifiersOf } from './notifiers.ts';
 import { type IntegrationPorts, type OpenedIntegrations, openIntegrations } from './open-integrations.ts';
+import { reportOverload } from './own-problems/overload.ts';
 import { SurroundingsWatcher } from './own-problems/surroundings.ts';
 import { commandPreviewer } from './preview-command.ts';
 import { isUnboundAddress } from './probes/unbound-ports.ts';
@@ -188,14 +188,23 @@ async function serve(given: Omit<LeadershipOptions, 'notifiers'>, opened: AsyncD
   return { port, acting: api.acting, reloadTls, reloadPolicy, areModelsBusy: () => inference.isBusy };
 }
 
-function enforceOwnLimits({ config, logger, time, trouble }: Pick<LeadershipOptions, 'config' | 'logger' | 'time' | 'trouble'>) {
-  return watchResourceUse(config.ownLimits, { ...time, meter: processMeter }, {
-    onOverload: (overload) => reportOverload(trouble, config.ownLimits, overload),
-    onLeak(use) {
-      logger.fatal(use, 'memory keeps growing above ownLimits.memory although work is shed; exiting to be restarted');
-      process.kill(process.pid, 'SIGTERM');
+function enforceOwnLimits({
+  config,
+  logger,
+  time,
+  trouble,
+}: Pick<LeadershipOptions, 'config' | 'logger' | 'time' | 'trouble'>) {
+  return watchResourceUse(
+    config.ownLimits,
+    { ...time, meter: processMeter },
+    {
+      onOverload: (overload) => reportOverload(trouble, config.ownLimits, overload),
+      onLeak(use) {
+        logger.fatal(use, 'memory keeps growing above ownLimits.memory although work is shed; exiting to be restarted');
+        process.kill(process.pid, 'SIGTERM');
+      },
     },
-  });
+  );
 }
 
 /** `llm:` alone consents only to questions. With `plans`, the model explains each incident from its brief instead. */

@@ -1,6 +1,6 @@
-import { type ShedWork, shedOrder } from '../model/alerts/load-shedding.ts';
 import type { ApiCallBudget, Clock, Timer } from '../agent/ports.ts';
 import type { AgentResourceLimits, Config } from '../config/config.ts';
+import { type ShedWork, shedOrder } from '../model/alerts/load-shedding.ts';
 import type { AgentResourceUsage } from '../views/agent-api.ts';
 
 /** Interval at which the process samples its own resource use, in ms. */
@@ -122,10 +122,12 @@ class LoadShedder {
     // Memory can run out between two samples, so above the limit there is no time for one step after another.
     if (memoryRatio > 1) nextCount = shedOrder.length;
     else if (lacksMemory || lacksCpu) nextCount = Math.min(shedOrder.length, count + 1);
-    else if (this.#calmSamples >= samplesPerMinute && slowdown === 1) [nextCount, this.#calmSamples] = [Math.max(0, count - 1), 0];
+    else if (this.#calmSamples >= samplesPerMinute && slowdown === 1)
+      [nextCount, this.#calmSamples] = [Math.max(0, count - 1), 0];
     if (nextCount === count && nextSlowdown === slowdown) return;
     const isMore = nextCount > count || nextSlowdown > slowdown;
-    const cause = isMore || this.overload === null ? { resource: lacksMemory ? 'memory' : 'cpu', use } as const : this.overload;
+    const cause =
+      isMore || this.overload === null ? ({ resource: lacksMemory ? 'memory' : 'cpu', use } as const) : this.overload;
     this.overload = nextCount === 0 ? null : { ...cause, shed: shedOrder.slice(0, nextCount), slowdown: nextSlowdown };
   }
 }
@@ -146,7 +148,8 @@ class LeakWatch {
 
   isFoundBy(memoryBytes: number): boolean {
     this.#samples = memoryBytes > this.#limitBytes ? this.#samples + 1 : 0;
-    if (this.#samples <= settlingSamples) this.#settledBytes = this.#samples <= 1 ? memoryBytes : Math.max(this.#settledBytes, memoryBytes);
+    if (this.#samples <= settlingSamples)
+      this.#settledBytes = this.#samples <= 1 ? memoryBytes : Math.max(this.#settledBytes, memoryBytes);
     if (this.#isReported || memoryBytes <= leakGrowth * this.#settledBytes) return false;
     this.#isReported = true;
     return true;

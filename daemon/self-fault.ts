@@ -3,7 +3,7 @@ import type { DeliveryWatcher, NotificationMessage, Timer } from '../agent/ports
 import { type OwnProblem, type OwnProblemKey, ownPageKey, ownProblemTypes } from '../model/alerts/own-problem.ts';
 import { isNotificationDelivered } from '../model/alerts/paging.ts';
 import { type DisplayLanguage, inLanguage, phrase, t, translated } from '../model/messages/language.ts';
-import { minuteMs, hourMs } from '../model/time.ts';
+import { hourMs, minuteMs } from '../model/time.ts';
 import { MemoryAlert, type MemoryAlertPorts } from './own-problems/memory-alert.ts';
 import { repeat } from './own-problems/repeat.ts';
 

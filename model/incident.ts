@@ -1,7 +1,7 @@
-import { type Storm } from './incidents/storm.ts';
 import type { CauseLayer, ReportedCondition } from './conditions/condition.ts';
 import { allEngineConditionTypes, type EngineConditionCause } from './conditions/engine-condition-types.ts';
 import type { DecisionId, EntityRef, IncidentId } from './entity.ts';
+import type { Storm } from './incidents/storm.ts';
 import { phrase } from './messages/language.ts';
 import type { UnverifiedSource } from './observation.ts';
 import type { Statement } from './statement.ts';

@@ -37,7 +37,12 @@ import type { SourceRow } from './sources.ts';
 
 export type { LivePolicyExplanation } from '../agent/guard/policy-analysis/explain-live.ts';
 export { afterRepairLines, isWorthKeeping } from '../agent/knowledge/briefing/after-repair.ts';
-export { continuingIncidentOf, isRequestIncident, listedIncidents, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
+export {
+  continuingIncidentOf,
+  isRequestIncident,
+  listedIncidents,
+  silencedUntilMs,
+} from '../agent/knowledge/incident-queries.ts';
 export { incidentStartMs } from '../agent/knowledge/incident-start.ts';
 export type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 export { modelAnswerOf } from '../agent/knowledge/model-answer.ts';

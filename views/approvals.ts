@@ -1,5 +1,5 @@
-import { runsInWaves } from '../agent/knowledge/storms.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
+import { runsInWaves } from '../agent/knowledge/storms.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
 import type { Approval } from '../model/plans/approval.ts';

@@ -1,8 +1,8 @@
 import { offeredRepairOf } from '../agent/knowledge/briefing/offers.ts';
-import { isPlanOfIncident, isStorm } from '../agent/knowledge/storms.ts';
 import { continuingIncidentOf, withMergedIds } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
+import { isPlanOfIncident, isStorm } from '../agent/knowledge/storms.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 import { isProposal } from './proposal.ts';

@@ -1,5 +1,5 @@
-import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import { isOpenedByPrediction } from '../agent/knowledge/calibration-cases.ts';
+import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { HistoricalAlert } from '../agent/ports.ts';
 import type { PageRecord } from '../model/alerts/page-record.ts';

@@ -1,15 +1,14 @@
-import { isPlanOfIncident } from '../agent/knowledge/storms.ts';
-import { type StormView, stormView } from './storm.ts';
-import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import { type BlockExplanation, explainIncidentBlocks } from '../agent/knowledge/blocked-by.ts';
 import { afterRepairLines } from '../agent/knowledge/briefing/after-repair.ts';
 import { datedDiagnosis } from '../agent/knowledge/dated-figures.ts';
 import { type Attempt, attemptsFor } from '../agent/knowledge/incident-attempts.ts';
+import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import { recordedDiagnosisOf } from '../agent/knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
 import { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 import { recall, recallAll } from '../agent/knowledge/recall.ts';
+import { isPlanOfIncident } from '../agent/knowledge/storms.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -42,6 +41,7 @@ import { outcomeReason } from './outcome-reason.ts';
 import { incidentPages, type PageView, pageTimelineEntries, unsentPages } from './sent-pages.ts';
 import { incidentTitle } from './situation/titles.ts';
 import type { Situation } from './situation/types.ts';
+import { type StormView, stormView } from './storm.ts';
 import { writtenPlansOf } from './written-text.ts';
 
 /** An incident in one row of a list. */

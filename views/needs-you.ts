@@ -6,7 +6,7 @@ import {
   remediationBlocksOfDecision,
   remediationBlocksOfIncident,
 } from '../agent/knowledge/blocks.ts';
-import { externalSilenceOf, silencedUntilMs, listedIncidents } from '../agent/knowledge/incident-queries.ts';
+import { externalSilenceOf, listedIncidents, silencedUntilMs } from '../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { type Incident, isHighSeverity } from '../model/incident.ts';

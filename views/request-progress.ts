@@ -31,7 +31,8 @@ export function requestProgressOf({
   });
   // The outcome of a storm's request counts its parts itself.
   const left = plan.steps.filter(
-    (step) => plan.parts === undefined && !actions.some(({ stepId, state }) => stepId === step.id && state !== 'refused'),
+    (step) =>
+      plan.parts === undefined && !actions.some(({ stepId, state }) => stepId === step.id && state !== 'refused'),
   );
   if (outcome !== null)
     return progress(

@@ -47,7 +47,8 @@ export function stormSections(storm: StormView | null | undefined): { title: str
     {
       title: t`Faults (${open} of ${faults.length} open)`,
       lines: faults.map(
-        ({ id, state, headline, decisionId }) => `${id} ${term(state)}: ${headline}${decisionId ? ` (${decisionId})` : ''}`,
+        ({ id, state, headline, decisionId }) =>
+          `${id} ${term(state)}: ${headline}${decisionId ? ` (${decisionId})` : ''}`,
       ),
     },
   ].filter(({ lines }) => lines.length > 0);

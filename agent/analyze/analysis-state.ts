@@ -1,4 +1,4 @@
-import { type ShedWork } from '../../model/alerts/load-shedding.ts';
+import type { ShedWork } from '../../model/alerts/load-shedding.ts';
 import type { OwnModel } from '../../model/prediction/own-model.ts';
 import type { Signal } from '../../model/signal.ts';
 import type { SloStatus } from '../../model/telemetry/slo-status.ts';

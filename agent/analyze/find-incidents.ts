@@ -1,4 +1,3 @@
-import { groupStorms } from './incidents/storms.ts';
 import { flatMap } from '../../model/collections/flat-map.ts';
 import { entityKey } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -30,6 +29,7 @@ import { buildBaselineExclusions } from './incidents/exclusions.ts';
 import { followDoubts } from './incidents/follow-doubts.ts';
 import { updateIncidents } from './incidents/incidents.ts';
 import { withoutMaintenanceSignals } from './incidents/maintenance.ts';
+import { groupStorms } from './incidents/storms.ts';
 import { diskModelCard } from './predict/failure/disk-model-card.ts';
 import type { FailureModel } from './predict/failure/failure-model.ts';
 import { scoreFailurePredictions } from './predict/failure/score-predictions.ts';
@@ -156,10 +156,18 @@ function correlate(agent: AnalysisScope, log: StepLog, nowMs: number): void {
 }
 
 /** Adds the changes to storms. A fault that opens as part of one is never recorded without it. */
-function withStorms(agent: AnalysisScope, changed: readonly Incident[], hasDiagnoses: boolean, nowMs: number): Incident[] {
+function withStorms(
+  agent: AnalysisScope,
+  changed: readonly Incident[],
+  hasDiagnoses: boolean,
+  nowMs: number,
+): Incident[] {
   if (changed.length === 0 && !hasDiagnoses) return [];
   const { knowledge, monitor, analysis } = agent;
-  const lastNumber = Math.max(knowledge.lastIncidentNumber, ...changed.map(({ id }) => Number(id.slice('INC-'.length))));
+  const lastNumber = Math.max(
+    knowledge.lastIncidentNumber,
+    ...changed.map(({ id }) => Number(id.slice('INC-'.length))),
+  );
   const ofStorms = groupStorms(analysis.incidents, { knowledge, monitor, nowMs }, lastNumber + 1);
   const replacedIds = new Set(ofStorms.map(({ id }) => id));
   return [...changed.filter(({ id }) => !replacedIds.has(id)), ...ofStorms];

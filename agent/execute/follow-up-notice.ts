@@ -113,7 +113,9 @@ export function followUpNotice(
   expectsPage: boolean,
 ): AgentNotification | null {
   const { knowledge } = scope;
-  const isPaged = [incident.id, ...(incident.storm?.faultIds ?? [])].some((id) => pagesOfIncident(knowledge, id).length > 0);
+  const isPaged = [incident.id, ...(incident.storm?.faultIds ?? [])].some(
+    (id) => pagesOfIncident(knowledge, id).length > 0,
+  );
   if (pagesOfIncident(knowledge, incident.id).length > 0 && writtenOfferOf(knowledge, incident) !== null) return null;
   const isSent = ({ name }: News) =>
     knowledge.notifications.get(incident.id)?.some(({ note }) => note.key?.endsWith(`${incident.openedAtMs}-${name}`));

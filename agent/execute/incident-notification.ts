@@ -1,4 +1,3 @@
-import { decidingFaultOf, decisionsOfStorm, isStorm, partsOf } from '../knowledge/storms.ts';
 import type { Incident } from '../../model/incident.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -23,6 +22,7 @@ import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import { incidentStartMs } from '../knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { modelAnswerOf } from '../knowledge/model-answer.ts';
+import { decidingFaultOf, decisionsOfStorm, isStorm, partsOf } from '../knowledge/storms.ts';
 import { describeExhaustions } from './exhaustion-paging.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
@@ -73,7 +73,9 @@ function resolutionLines(knowledge: Knowledge, incident: Incident, resolvedAtMs:
 
 /** What repaired an incident. An incident can be resolved before its repair has been verified, and the text says so. */
 function describeEnding(knowledge: Knowledge, incident: Incident): Statement {
-  const repaired = isStorm(incident) ? decisionsOfStorm(knowledge, incident.id).filter(({ actions }) => actions.size > 0) : [];
+  const repaired = isStorm(incident)
+    ? decisionsOfStorm(knowledge, incident.id).filter(({ actions }) => actions.size > 0)
+    : [];
   if (repaired.length > 0) return templated(phrase('The agent ran {0} repair(s) for its faults.'), repaired.length);
   const manual = manualRepairOf(knowledge, incident);
   if (manual) return templated(phrase('Last change by an operator: {0}'), manual.text);
@@ -96,7 +98,9 @@ function describeOpenIncident(scope: PageScope, incident: Incident, block: Remed
   const decision = offeredRepairOf(knowledge, incident);
   const exhaustions = exhaustionsOfIncident(knowledge, incident);
   const advice = modelAnswerOf(knowledge, incident.id) ? undefined : exhaustions[0]?.exhaustion.advice;
-  const status = decision ? repairStatusLines(knowledge, decision, nowMs) : noRepairLines(knowledge, (isStorm(incident) && decidingFaultOf(knowledge, incident)) || incident, block);
+  const status = decision
+    ? repairStatusLines(knowledge, decision, nowMs)
+    : noRepairLines(knowledge, (isStorm(incident) && decidingFaultOf(knowledge, incident)) || incident, block);
   return describeIncidentForPage(scope, incident, nowMs, {
     decision,
     next: advice ? [...status, advice] : status,

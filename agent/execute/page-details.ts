@@ -1,4 +1,3 @@
-import { leadFaultOf } from '../knowledge/storms.ts';
 import { fixStatements, objectStatement } from '../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
@@ -9,13 +8,14 @@ import { sum } from '../../model/statistics.ts';
 import { type LogLineSources, logLinesOfIncident } from '../analyze/detectors/incident-log-lines.ts';
 import { readApplications } from '../analyze/slis/read-applications.ts';
 import { impactsMax } from '../knowledge/briefing/briefing.ts';
-import { inOwnersNames, summarizeFault, type FaultSummary } from '../knowledge/briefing/summary.ts';
+import { type FaultSummary, inOwnersNames, summarizeFault } from '../knowledge/briefing/summary.ts';
 import { summaryLines, summaryRows } from '../knowledge/briefing/summary-rows.ts';
 import { applicationsOfIncident, withoutWorkOfOthers } from '../knowledge/briefing/work-impacts.ts';
 import { workloadImpacts } from '../knowledge/briefing/workload-impacts.ts';
 import { titleCauseOf } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
 import { redactText } from '../knowledge/redact.ts';
+import { leadFaultOf } from '../knowledge/storms.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { listApplications } from '../monitor/slis/applications.ts';
 import { describeImpactForPage } from './page-impact.ts';
@@ -59,7 +59,10 @@ export function describeIncidentForPage(
     .slice(0, Math.max(1, impactsMax - 1 - lost.length))
     .map(({ title, detail }) => statement('about', { what: title, why: detail }));
   // A storm's page may go to one team, so it quotes no log of another.
-  const logLines = logLinesOfIncident(scope, leadFaultOf(knowledge, incident)).map((line) => ({ ...line, source: line.entity.id }));
+  const logLines = logLinesOfIncident(scope, leadFaultOf(knowledge, incident)).map((line) => ({
+    ...line,
+    source: line.entity.id,
+  }));
   const subject = { incident, decision, cause, applications, impacts: [...lost, ...short], logLines };
   const summary = withinPage(summarizeFault({ knowledge, inventory, nowMs }, subject), decision);
   if (predicted.length > 0 && predictedCauses.includes(cause?.kind ?? ''))
@@ -81,8 +84,19 @@ function withinPage(summary: FaultSummary, decision: Decision | null): FaultSumm
   const some = (lines: readonly Statement[]) =>
     lines.length <= stormLinesMax
       ? lines
-      : [...lines.slice(0, stormLinesMax), templated(phrase('{0} more; read them with: {1}'), lines.length - stormLinesMax, `homeostat why ${decision.id}`)];
-  return { ...summary, dangers: some(summary.dangers), repair: { ...summary.repair, downtime: some(summary.repair.downtime) } };
+      : [
+          ...lines.slice(0, stormLinesMax),
+          templated(
+            phrase('{0} more; read them with: {1}'),
+            lines.length - stormLinesMax,
+            `homeostat why ${decision.id}`,
+          ),
+        ];
+  return {
+    ...summary,
+    dangers: some(summary.dangers),
+    repair: { ...summary.repair, downtime: some(summary.repair.downtime) },
+  };
 }
 
 /** A phone shows about 1,000 characters at once. The commands that end a page take the rest. */

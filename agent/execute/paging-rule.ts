@@ -161,7 +161,8 @@ export function leavesPageToRule(
 function awaitsApprovedRepair({ knowledge }: PagingRuleScope, incident: Incident, nowMs: number): boolean {
   const { approval, outcome, intendedAtMs } = lastDecision(knowledge, incident) ?? {};
   if (approval?.state !== 'approved' || intendedAtMs === undefined) return false;
-  if (!raisedPages(knowledge, incident.stormId ?? incident.id).some(({ severity }) => severity <= incident.severity)) return false;
+  if (!raisedPages(knowledge, incident.stormId ?? incident.id).some(({ severity }) => severity <= incident.severity))
+    return false;
   if (outcome) return outcome.result === 'succeeded' && Math.abs(nowMs - outcome.atMs) < unhandledMsMax;
   return Math.abs(nowMs - Math.min(...intendedAtMs.values())) < approvedRepairMsMax;
 }

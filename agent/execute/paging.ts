@@ -1,7 +1,3 @@
-import { liveStorms } from '../storms/follow-storms.ts';
-import { stormRepairNotice } from './storm-notice.ts';
-import { reasonToPageStorm } from './storm-paging.ts';
-import { isStorm, openFaultsOfStorm, stormOf } from '../knowledge/storms.ts';
 import { type IncidentId, noIncident } from '../../model/entity.ts';
 import { causeTraits, type Incident, isHighSeverity } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -19,14 +15,22 @@ import {
 } from '../knowledge/blocks.ts';
 import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import { inPlainWords } from '../knowledge/briefing/plain-words.ts';
-import { continuingIncidentOf, externalSilenceOf, isMutedOrSilenced, openIncidents, openListedIncidents } from '../knowledge/incident-queries.ts';
+import {
+  continuingIncidentOf,
+  externalSilenceOf,
+  isMutedOrSilenced,
+  openIncidents,
+  openListedIncidents,
+} from '../knowledge/incident-queries.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { activeMuteOf, pagesOfIncident } from '../knowledge/notifications.ts';
+import { isStorm, openFaultsOfStorm, stormOf } from '../knowledge/storms.ts';
 import type { ProposalState } from '../plan/proposals/state.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { NotificationMessage, PagerAcknowledgement } from '../ports.ts';
 import type { StepLog } from '../step-log.ts';
+import { liveStorms } from '../storms/follow-storms.ts';
 import { blindSpotNotice, isBlindSpotNotice } from './blind-spot-notice.ts';
 import { type ExhaustionScope, type ExhaustionWatch, exhaustionNewsOf } from './exhaustion-paging.ts';
 import { followUpNotice, writtenOfferPage } from './follow-up-notice.ts';
@@ -34,6 +38,8 @@ import { incidentNotification } from './incident-notification.ts';
 import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
 import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unhandledMsMax } from './paging-rule.ts';
+import { stormRepairNotice } from './storm-notice.ts';
+import { reasonToPageStorm } from './storm-paging.ts';
 import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
@@ -92,7 +98,8 @@ export function pageOnCall(agent: PagingScope, log: StepLog, nowMs: number, inpu
 
 /** The open incidents about which a playbook of the owner's may page now. */
 export function incidentsOpenToPlaybookPages(agent: PagingRuleScope, nowMs: number): Set<IncidentId> {
-  const mayPage = (incident: Incident) => incident.stormId === undefined && reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
+  const mayPage = (incident: Incident) =>
+    incident.stormId === undefined && reasonToPage(agent, incident, { nowMs, isAskedByPlaybook: true }) !== null;
   return new Set(openIncidents(agent.knowledge).flatMap((incident) => (mayPage(incident) ? incident.id : [])));
 }
 
@@ -195,7 +202,11 @@ function currentReasonOf(agent: PagingScope, incident: Incident, nowMs: number):
   const status = pagingStatusOf(agent, incident);
   calls.attention.set(incident.id, status);
   if (isStorm(incident))
-    return reasonToPageStorm(agent, incident, { nowMs, status, reasonOf: (fault) => currentReasonOf(agent, fault, nowMs) });
+    return reasonToPageStorm(agent, incident, {
+      nowMs,
+      status,
+      reasonOf: (fault) => currentReasonOf(agent, fault, nowMs),
+    });
   const isMuted = isMutedOrSilenced(knowledge, incident.id, nowMs);
   const isAlone = !isMuted && isUnhandled(agent, incident, nowMs);
   status.aloneSinceMs = isAlone ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
@@ -315,7 +326,9 @@ function reportBlindSpot(agent: PagingScope, log: StepLog, incident: Incident, n
 function reportExhaustion(agent: PagingScope, log: StepLog, incident: Incident, nowMs: number): void {
   const faults = isStorm(incident) ? openFaultsOfStorm(agent.knowledge, incident) : [incident];
   const all = faults.flatMap((fault) => exhaustionNewsOf(agent, fault, pagingStatusOf(agent, fault), nowMs) ?? []);
-  const isTold = isStorm(incident) && (pagingStatusOf(agent, incident).isNoticeSent || agent.knowledge.notifications.has(incident.id));
+  const isTold =
+    isStorm(incident) &&
+    (pagingStatusOf(agent, incident).isNoticeSent || agent.knowledge.notifications.has(incident.id));
   const news = all.find(({ kind }) => kind !== 'notice') ?? (isTold ? undefined : all[0]);
   if (news === undefined || isMutedOrSilenced(agent.knowledge, incident.id, nowMs)) return;
   const note = () => incidentNotification(agent, incident, news.block, nowMs);

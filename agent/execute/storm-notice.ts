@@ -46,7 +46,12 @@ export function stormRepairNotice(
   return {
     kind: 'notice',
     severity: 4,
-    title: templated(phrase('{0} of {1} repairs have succeeded in {2}'), helped.length, untold.length, pageTitleOf({ knowledge }, storm)),
+    title: templated(
+      phrase('{0} of {1} repairs have succeeded in {2}'),
+      helped.length,
+      untold.length,
+      pageTitleOf({ knowledge }, storm),
+    ),
     text: [
       ...affectedLines(storm),
       templated(phrase('The agent did this unattended, as your policy allows.')),
@@ -62,6 +67,9 @@ export function stormRepairNotice(
 }
 
 function describeRepair(decision: Decision) {
-  const done = doneTitleOf(decision.plan, changesMadeBy(decision).map(({ spec }) => spec));
+  const done = doneTitleOf(
+    decision.plan,
+    changesMadeBy(decision).map(({ spec }) => spec),
+  );
   return templated('{0} ({1}; {2})', done, templated(outcomeLabelOf(decision.outcome)), `homeostat why ${decision.id}`);
 }

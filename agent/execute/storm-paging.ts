@@ -63,7 +63,8 @@ function awaitsTurn({ knowledge, analysis }: PagingRuleScope, fault: Incident, n
   if (!decision?.verdict || decision.outcome !== null || decision.actions.size > 0) return false;
   const { verdict, approval } = decision;
   const onlyWaits = verdict.checks.every(
-    ({ effect, code, retryAfterMs }) => effect !== 'deny' || turnCodes.includes(code) || (retryAfterMs ?? Infinity) <= minuteMs,
+    ({ effect, code, retryAfterMs }) =>
+      effect !== 'deny' || turnCodes.includes(code) || (retryAfterMs ?? Infinity) <= minuteMs,
   );
   if (approval !== null) return onlyWaits && approval.state === 'approved';
   const harmSinceMs = analysis.incidents.cases.get(fault.id)?.harmSinceMs ?? nowMs;

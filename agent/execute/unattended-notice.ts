@@ -1,4 +1,3 @@
-import { runsInWaves } from '../knowledge/storms.ts';
 import type { Action } from '../../model/action.ts';
 import { type ActionSpec, actionDoes, actionEntryOf, settingsOf } from '../../model/actions.ts';
 import { describeFieldSource } from '../../model/changes/describe-field-source.ts';
@@ -21,6 +20,7 @@ import { withByteUnits } from '../knowledge/briefing/plain-words.ts';
 import { incidentHeadline } from '../knowledge/incident-title.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import { outstandingChanges } from '../knowledge/outstanding.ts';
+import { runsInWaves } from '../knowledge/storms.ts';
 import { indexInventory } from '../monitor/inventory-index.ts';
 
 const fieldsMax = 10;

@@ -1,4 +1,3 @@
-import { withoutWaitForWave } from './limits/waves.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import { isPatchRollback } from '../../model/plan.ts';
 import type { Approval } from '../../model/plans/approval.ts';
@@ -27,6 +26,7 @@ import { checkEmergencyStop } from './limits/safety-checks.ts';
 import { checkApprovalCovers } from './limits/state-after.ts';
 import { checkActionParameters } from './limits/targets.ts';
 import { checkAgentMode } from './limits/trust.ts';
+import { withoutWaitForWave } from './limits/waves.ts';
 import { evaluatePolicyRules, grantedEvidenceOf, type RuleEvaluation } from './rules.ts';
 
 export type { GuardInput } from './guard-input.ts';

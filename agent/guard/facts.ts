@@ -1,4 +1,3 @@
-import { type Wave } from './waves.ts';
 import type { PreflightResult } from '../../model/actions/action-answer.ts';
 import type { ActionSpec } from '../../model/actions.ts';
 import type { OutstandingChange } from '../../model/changes/outstanding-change.ts';
@@ -19,6 +18,7 @@ import type { UnreachableIntegration } from '../monitor/unreachable-integrations
 import type { OverridableLimit } from '../policy/policy-schema.ts';
 import type { OwnerLogins } from './owner-logins.ts';
 import type { ContainmentFacts } from './security-facts.ts';
+import type { Wave } from './waves.ts';
 
 /** A temporary override of a limit, and who granted it. */
 export interface LimitOverride {

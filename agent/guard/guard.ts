@@ -1,4 +1,3 @@
-import { stormFacts } from './waves.ts';
 import { ownPageKey } from '../../model/alerts/own-problem.ts';
 import type { TeamDomain } from '../../model/cluster/domain.ts';
 import type { FleetUpdate } from '../../model/cluster/fleet.ts';
@@ -59,6 +58,7 @@ import { Preflights } from './preflights.ts';
 import type { ReplicaHistory } from './replica-history.ts';
 import { containmentFacts, entitiesUnderInvestigation } from './security-facts.ts';
 import { onlyRestoresCapacity } from './waivers.ts';
+import { stormFacts } from './waves.ts';
 
 /** The guard's state: the active policy and everything that can stop the agent. */
 export interface Guard {

@@ -1,4 +1,3 @@
-import { checkWaves } from './limits/waves.ts';
 import { capacityPlanKinds, type PlanKind, planKinds } from '../../model/plans/plan-kind.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
@@ -58,6 +57,7 @@ import {
   checkRehearsal,
 } from './limits/trust.ts';
 import { checkVetoes } from './limits/vetoes.ts';
+import { checkWaves } from './limits/waves.ts';
 import { checkModelRisk } from './model-reply.ts';
 import type { WaiverName } from './waivers.ts';
 

@@ -1,6 +1,7 @@
 import type { Incident } from '../../model/incident.ts';
 import { type IncidentId } from '../../model/entity.ts';
 import { stormOf } from '../knowledge/storms.ts';
+import type { IncidentId } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
@@ -15,6 +16,7 @@ import { workloadRef } from '../analyze/services/service-graph.ts';
 import { openIncidents } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge-types.ts';
 import { mergedRepliesOf, riskNotes, standingAdviceOf } from '../knowledge/model-advice.ts';
+import { stormOf } from '../knowledge/storms.ts';
 import { knowledgeRetentionMs } from '../knowledge/summaries.ts';
 import type { Monitor } from '../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../monitor/topology.ts';
@@ -91,8 +93,8 @@ export function riskNamedByModel(
 
 /** The model's replies about the other faults of an incident's storm, oldest first. */
 function repliesInStorm(knowledge: Knowledge, id: IncidentId): ModelAdvice[] {
-  const askedIds = stormOf(knowledge, id)?.storm.faultIds.filter((one) => one !== id && knowledge.drafts.has(one)) ?? [];
-  return askedIds.flatMap((one) => repliesOf(knowledge, one)).sort((a, b) => a.atMs - b.atMs);
+  const otherIds = stormOf(knowledge, id)?.storm.faultIds.filter((one) => one !== id) ?? [];
+  return otherIds.flatMap((one) => mergedRepliesOf(knowledge, one)).sort((a, b) => a.atMs - b.atMs);
 }
 
 /** What the model says against an action on one fault of a storm holds for all, since it is not asked about each. */

@@ -1,9 +1,9 @@
-import { withStormId } from '../knowledge/storms.ts';
 import type { LiveGroups } from '../../model/command.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Operator } from '../../model/plans/approval.ts';
 import type { GuardCheck } from '../../model/verdict.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
+import { withStormId } from '../knowledge/storms.ts';
 import { groupsOfOperator } from '../policy/authorization.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { OverridableLimit } from '../policy/policy-schema.ts';
@@ -29,7 +29,8 @@ export function activeLimitOverrides(
   const lifted = new Map<OverridableLimit, LimitOverride>();
   const ids = withStormId(knowledge, id);
   for (const { event, incidentId, person, untilMs, atMs, limits = [] } of knowledge.controls) {
-    if (event !== 'overridden' || !ids.some((one) => one === incidentId) || person === null || untilMs === null) continue;
+    if (event !== 'overridden' || !ids.some((one) => one === incidentId) || person === null || untilMs === null)
+      continue;
     // Setting the clock back must not extend an override.
     if (nowMs < atMs || nowMs >= untilMs) continue;
     for (const limit of limits) lifted.set(limit as OverridableLimit, { by: person.id, untilMs });

@@ -1,9 +1,9 @@
-import { type Policy } from '../policy/policy.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import type { Plan } from '../../model/plan.ts';
 import { endingOf } from '../knowledge/attempts.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
 import { decisionsOfStorm, repairKeyOf, runsInWaves } from '../knowledge/storms.ts';
+import type { Policy } from '../policy/policy.ts';
 
 /*
  * The plans of a storm that do the same to different targets are one repair, which runs in waves. The waves are not stored:
@@ -52,7 +52,8 @@ export const stormFacts = (scope: WaveScope, plan: Plan) => ({
 
 /** Whether a plan was last denied because its wave was full, and that is still so. The plan then needs no review. */
 export function awaitsWave(scope: WaveScope, decision: Decision | null): boolean {
-  if (decision?.outcome !== null || !decision.verdict?.checks.some(({ code }) => code === 'GUARD_NEXT_WAVE')) return false;
+  if (decision?.outcome !== null || !decision.verdict?.checks.some(({ code }) => code === 'GUARD_NEXT_WAVE'))
+    return false;
   const wave = waveOf(scope, decision.plan);
   const severity = scope.knowledge.incidents.get(decision.plan.incidentId)?.severity;
   return wave?.hasRoom === false && severity !== 1 && (wave.failure?.atMs ?? 0) < decision.verdict.atMs;
@@ -67,7 +68,10 @@ function waveOf(scope: WaveScope, plan: Plan): Wave | undefined {
   const isDecided = decision?.plan.planHash === plan.planHash;
   if (isDecided && (executions.has(decision.id) || decision.actions.size > 0)) return undefined;
   const stormId = knowledge.incidents.get(plan.incidentId)!.stormId!;
-  const wave = currentWaveOf(triesOf(scope, stormId).get(repairKeyOf(plan)) ?? [], scope.guard.policy.limits.recovery.atFirst);
+  const wave = currentWaveOf(
+    triesOf(scope, stormId).get(repairKeyOf(plan)) ?? [],
+    scope.guard.policy.limits.recovery.atFirst,
+  );
   return isDecided ? wave : { ...wave, hasRoom: true };
 }
 

@@ -1,4 +1,3 @@
-import { decidingFaultOf, isStorm } from './storms.ts';
 import type { Incident } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';
 import { lastingBlocksFirst } from '../../model/plans/lasting-blocks.ts';
@@ -9,6 +8,7 @@ import type { GuardCheck } from '../../model/verdict.ts';
 import { urgentExhaustionsOf } from './exhaustions.ts';
 import type { Decision, Knowledge } from './knowledge.ts';
 import { pagesOfIncident } from './notifications.ts';
+import { decidingFaultOf, isStorm } from './storms.ts';
 
 /** One reason why the agent is not remediating an incident. */
 export interface RemediationBlock {
@@ -151,7 +151,13 @@ function aged({ why, retryAfterMs }: GuardCheck, sinceMs: number): Statement {
 /** A denial that ends within this time is only a wait. */
 const waitMsMax = 60_000;
 /** Denials that end once another plan has finished, once the fault has lasted long enough, or once the plan is due. */
-const waits: readonly (ReasonCode | null)[] = ['GUARD_IN_FLIGHT', 'GUARD_NEXT_WAVE', 'GUARD_NEEDS', 'GUARD_HOLD_DOWN', 'GUARD_NOT_DUE'];
+const waits: readonly (ReasonCode | null)[] = [
+  'GUARD_IN_FLIGHT',
+  'GUARD_NEXT_WAVE',
+  'GUARD_NEEDS',
+  'GUARD_HOLD_DOWN',
+  'GUARD_NOT_DUE',
+];
 
 /** Whether a plan was rejected by an approver, or denied for more than a short wait. */
 export function isDecisionBlocked({

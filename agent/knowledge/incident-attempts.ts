@@ -1,4 +1,3 @@
-import { faultsOfStorm, isStorm } from './storms.ts';
 import type { ChangeRecord } from '../../model/changes/change.ts';
 import { type DecisionId, type EntityRef, isSameEntity } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
@@ -7,6 +6,7 @@ import { chooserOf } from '../../model/plans/chooser.ts';
 import { minuteMs } from '../../model/time.ts';
 import { appliedStepsOf } from './attempts.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
+import { faultsOfStorm, isStorm } from './storms.ts';
 
 /** One change that was made for an incident, and what followed. Attempts are derived from the journal, and not stored. */
 export interface Attempt {
@@ -33,7 +33,10 @@ export const isResponseTo = ({ openedAtMs }: Incident, changedAtMs: number): boo
 /** The attempts of an incident, oldest first. */
 export function attemptsFor(knowledge: Knowledge, incident: Incident): Attempt[] {
   const faults = isStorm(incident) ? faultsOfStorm(knowledge, incident) : [incident];
-  const ofAgent = faults.flatMap(({ decisionIds }) => decisionIds).flatMap((id) => knowledge.decisions.get(id) ?? []).flatMap(stepsOfAttempt);
+  const ofAgent = faults
+    .flatMap(({ decisionIds }) => decisionIds)
+    .flatMap((id) => knowledge.decisions.get(id) ?? [])
+    .flatMap(stepsOfAttempt);
   const changes = changesDuring(knowledge, incident);
   const ofPeople = changes.map(({ atMs, kind, entity }): Attempt => {
     // Several replicas are changed one after the other; anything else that follows may have been the cure.

@@ -1,9 +1,9 @@
-import { withStormId } from './storms.ts';
 import type { AlertSilence, FiredAlert } from '../../model/alerts/alert.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Knowledge } from './knowledge-types.ts';
 import { activeMuteOf } from './notifications.ts';
+import { withStormId } from './storms.ts';
 
 /** The unresolved faults, most severe first. Those of a storm are there one by one, and the storm itself is not. */
 export const openIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] =>

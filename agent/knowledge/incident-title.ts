@@ -1,4 +1,3 @@
-import { type Storm } from '../../model/incidents/storm.ts';
 import { changedSettingsOf } from '../../model/changes/change-lines.ts';
 import type { DescribedChange } from '../../model/changes/recorded-change.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
@@ -13,6 +12,7 @@ import {
 } from '../../model/incident.ts';
 import { causeTemplate } from '../../model/incidents/cause-title.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
+import type { Storm } from '../../model/incidents/storm.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { hasTemplate, type Statement, statement, templated } from '../../model/statement.ts';
 import { isSameCause } from './feedback-history.ts';

@@ -22,7 +22,8 @@ export interface DecisionSummary {
 }
 
 /** What calibration and the search for similar incidents still need of an old incident. */
-export interface IncidentDigest extends Pick<Incident, 'id' | 'entity' | 'openedAtMs' | 'resolvedAtMs' | 'trust' | 'stormId'> {
+export interface IncidentDigest
+  extends Pick<Incident, 'id' | 'entity' | 'openedAtMs' | 'resolvedAtMs' | 'trust' | 'stormId'> {
   /** One of each kind. */
   readonly signalIds: readonly string[];
   readonly cause: CauseKind | null;

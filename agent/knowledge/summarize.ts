@@ -89,7 +89,16 @@ function digestOf({ decisions, diagnoses }: Knowledge, incident: Incident): Inci
   const helped = decisionIds.map((one) => decisions.get(one)).findLast((one) => one?.outcome?.result === 'succeeded');
   const cause = (helped?.plan.cause ?? diagnoses.get(id)?.causes[0])?.kind ?? null;
   const signalIds = [...new Map(incident.signalIds.map((one) => [one.split(':')[0], one])).values()];
-  return { id, entity, openedAtMs, resolvedAtMs, ...(trust && { trust }), ...(stormId && { stormId }), signalIds, cause };
+  return {
+    id,
+    entity,
+    openedAtMs,
+    resolvedAtMs,
+    ...(trust && { trust }),
+    ...(stormId && { stormId }),
+    signalIds,
+    cause,
+  };
 }
 
 function summaryOf(decision: Decision): DecisionSummary {

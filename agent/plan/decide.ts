@@ -1,4 +1,3 @@
-import { stormOf } from '../knowledge/storms.ts';
 import { isHighSeverity } from '../../model/incident.ts';
 import { isPageOnlyPlan, type Plan, type Rehearsal } from '../../model/plan.ts';
 import { isChosenByModel } from '../../model/plans/chooser.ts';
@@ -8,6 +7,7 @@ import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
 import { isEngineRefusal } from '../guard/limits/preflight.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
+import { stormOf } from '../knowledge/storms.ts';
 import type { StepLog } from '../step-log.ts';
 import { correctsScaleOut, hasLoadJustJumped, smallerSizesOf } from './candidates/smaller-sizes.ts';
 import { isRequestAwaitingWarmUp, shouldKeepApprovalRequest } from './pending-approval.ts';

@@ -1,5 +1,3 @@
-import { ReviewTurns } from './review-turns.ts';
-import { awaitsWave } from '../guard/waves.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isChosenByModel, isGuess } from '../../model/plans/chooser.ts';
@@ -8,6 +6,7 @@ import type { CoreInput } from '../core.ts';
 import { isDraftedFromFacts } from '../guard/model-reply.ts';
 import { rememberReplicaCounts } from '../guard/replica-history.ts';
 import { readsEvidence } from '../guard/rules.ts';
+import { awaitsWave } from '../guard/waves.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
@@ -34,6 +33,7 @@ import { isRehearsalOfPart } from './rehearsal/divergence.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
 import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
+import { ReviewTurns } from './review-turns.ts';
 import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { type Situation, situationOf } from './situation.ts';
 import { awaitPatchPreview, storePatchPreviews } from './sources/finding-patches.ts';
@@ -64,8 +64,8 @@ export function makePlans(
 
 /** Chooses the best current plan for every open incident. An unchanged plan keeps its decision. */
 function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
-  const turns = new ReviewTurns(agent, nowMs);
-  for (const incident of turns.inOrder(openIncidents(agent.knowledge))) {
+  const reviews = new ReviewTurns(agent, nowMs);
+  for (const incident of reviews.inOrder(openIncidents(agent.knowledge))) {
     const planning = incidentPlanningOf(agent.planner, incident.id);
     watchForRepair(agent, incident, planning, nowMs);
     if (isStopgapInsufficient(agent, incident, planning, nowMs)) planning.current = null;
@@ -75,7 +75,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
       continue;
     }
     if (awaitsWave(agent, currentDecision(agent.knowledge, planning))) continue;
-    if (!turns.isTurnOf(planning)) {
+    if (!reviews.isTurnOf(planning)) {
       planning.pace.isResting = true;
       continue;
     }
@@ -88,7 +88,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     const ofModel = [turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
     pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
     if (awaitsPreview || pace.isResting) continue;
-    turns.spend();
+    reviews.spend();
     review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {

@@ -25,14 +25,17 @@ export class ReviewTurns {
   /** If not all can have a turn, those that have waited longest come first. A new incident has waited longest of all. */
   inOrder(incidents: readonly Incident[]): readonly Incident[] {
     if (incidents.length <= this.#left) return incidents;
-    const waitedMs = ({ id }: Incident) => Math.abs(this.#nowMs - incidentPlanningOf(this.#planner, id).pace.reviewedAtMs);
+    const waitedMs = ({ id }: Incident) =>
+      Math.abs(this.#nowMs - incidentPlanningOf(this.#planner, id).pace.reviewedAtMs);
     return incidents.toSorted((a, b) => waitedMs(b) - waitedMs(a));
   }
 
   isTurnOf({ pending }: IncidentPlanning): boolean {
     if (this.#left <= 0) return false;
     if (!this.#isOverloaded || pending !== null) return true;
-    const awaited = [...this.#planner.awaitingTwin].filter(({ askedAtMs }) => Math.abs(this.#nowMs - askedAtMs) < twinTimeoutMs);
+    const awaited = [...this.#planner.awaitingTwin].filter(
+      ({ askedAtMs }) => Math.abs(this.#nowMs - askedAtMs) < twinTimeoutMs,
+    );
     return awaited.length < overloadedRehearsalsMax;
   }
 

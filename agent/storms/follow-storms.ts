@@ -45,7 +45,15 @@ const fingerprintOf = ({ state, severity, title, entity, signalIds, decisionIds,
   JSON.stringify([state, severity, title, entity, signalIds.length, decisionIds.length, storm.leadId]);
 
 /** What an operator must know first comes first. A fault that asks is only planned until the storm's request holds it. */
-const statesByUrgency: readonly IncidentState[] = ['acting', 'verifying', 'escalated', 'blocked', 'planned', 'open', 'abstained'];
+const statesByUrgency: readonly IncidentState[] = [
+  'acting',
+  'verifying',
+  'escalated',
+  'blocked',
+  'planned',
+  'open',
+  'abstained',
+];
 
 function stateOf(knowledge: Knowledge, storm: StormIncident, faults: readonly Incident[]): IncidentState {
   const states = new Set(faults.map(({ state }) => (state === 'waiting-approval' ? 'planned' : state)));

@@ -23,7 +23,8 @@ type Scope = Pick<AgentStateForGuard, 'knowledge' | 'executions' | 'guard'>;
 /** The requests of a storm's faults that are open. */
 export const askingPartsOf = (knowledge: Knowledge, storm: StormIncident): Asking[] =>
   decisionsOfStorm(knowledge, storm.id).filter(
-    (one): one is Asking => one.approval?.state === 'requested' && one.verdict !== null && runsInWaves(knowledge, one.plan),
+    (one): one is Asking =>
+      one.approval?.state === 'requested' && one.verdict !== null && runsInWaves(knowledge, one.plan),
   );
 
 /** A storm's own requests, oldest first. */
@@ -67,8 +68,11 @@ function followRequest(scope: Scope, { plan, approval, outcome }: Decision, nowM
       : withdrawApproval(approval, nowMs, templated(phrase('none of its plans needs this approval any more')));
     return next === approval ? [] : [next];
   }
-  const isRunning = ({ id, actions, outcome }: Decision) => outcome === null && (actions.size > 0 || scope.executions.has(id));
-  const waiting = parts.filter((part) => part.approval?.state === 'approved' && part.outcome === null && !isRunning(part));
+  const isRunning = ({ id, actions, outcome }: Decision) =>
+    outcome === null && (actions.size > 0 || scope.executions.has(id));
+  const waiting = parts.filter(
+    (part) => part.approval?.state === 'approved' && part.outcome === null && !isRunning(part),
+  );
   if (parts.some(isRunning)) return waiting.flatMap((part) => keptValid(part.approval!, nowMs));
   const hasRun = approval.state === 'approved' || parts.some(({ actions }) => actions.size > 0);
   return waiting.length === 0 && hasRun ? [outcomeOf(plan, parts, nowMs)] : [];
@@ -86,7 +90,11 @@ function outcomeOf({ decisionId, incidentId }: Decision['plan'], parts: readonly
   const run = parts.filter(({ actions }) => actions.size > 0);
   const succeeded = run.filter((part) => endingOf(part) === 'succeeded');
   const hasFailed = run.some(({ outcome }) => outcome?.result === 'failed');
-  const result = hasFailed ? 'failed' : run.length > 0 && succeeded.length === run.length ? 'succeeded' : 'inconclusive';
+  const result = hasFailed
+    ? 'failed'
+    : run.length > 0 && succeeded.length === run.length
+      ? 'succeeded'
+      : 'inconclusive';
   const verifiedBy = (['effect', 'readiness', 'work'] as const).find((by) =>
     succeeded.some(({ outcome }) => outcome?.verifiedBy === by),
   );

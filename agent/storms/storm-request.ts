@@ -24,7 +24,11 @@ const risksAscending: readonly RiskClass[] = ['safe', 'low', 'high', 'severe'];
 export function stormRequestOf(
   storm: StormIncident,
   parts: readonly Asking[],
-  { decisionId, firstWave, nowMs }: { readonly decisionId: DecisionId; readonly firstWave: number; readonly nowMs: number },
+  {
+    decisionId,
+    firstWave,
+    nowMs,
+  }: { readonly decisionId: DecisionId; readonly firstWave: number; readonly nowMs: number },
 ): [Plan, Verdict, Approval] {
   const lead = parts.find(({ plan }) => plan.incidentId === storm.storm.leadId) ?? parts[0]!;
   const plans = parts.map(({ plan }) => plan);
@@ -58,7 +62,9 @@ export function stormRequestOf(
     rehearsal: { status: 'none', why: templated(phrase('each of its plans is rehearsed by itself')) },
     origin: 'rules',
     trust: lead.plan.trust,
-    planHash: createHash('sha256').update(plans.map(({ planHash }) => planHash).join()).digest('hex'),
+    planHash: createHash('sha256')
+      .update(plans.map(({ planHash }) => planHash).join())
+      .digest('hex'),
   };
   const needs = parts.map(({ approval }) => approval.need);
   const verdict: Verdict = {

@@ -157,7 +157,9 @@ const savesRecords = ({ name }: ActionSpec, { recordsLost }: NoAgentBaseline): b
   recordsLost > 0 && simRetentionActions.some((one) => one === name);
 
 function unmergedIncidents(rows: readonly JournalRow[]): number {
-  const latest = new Map(rows.flatMap(({ record }) => (record.type === 'incident' ? [[record.id, record] as const] : [])));
+  const latest = new Map(
+    rows.flatMap(({ record }) => (record.type === 'incident' ? [[record.id, record] as const] : [])),
+  );
   return [...latest.values()].filter(({ resolution, stormId }) => resolution !== 'merged' && !stormId).length;
 }
 

@@ -2,7 +2,11 @@ import { randomUUID } from 'node:crypto';
 import type { AgentState } from '../../agent/agent-state.ts';
 import { awaitedForRecovery } from '../../agent/analyze/health/health.ts';
 import { acknowledgementsOf } from '../../agent/knowledge/acknowledgements.ts';
-import { isIncidentStillUnhealthy, isMutedOrSilenced, openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
+import {
+  isIncidentStillUnhealthy,
+  isMutedOrSilenced,
+  openListedIncidents,
+} from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { pagesOfIncident } from '../../agent/knowledge/notifications.ts';
 import { owningTeamOf } from '../../agent/monitor/domains.ts';
@@ -162,7 +166,8 @@ function ownerOf(knowledge: Knowledge, { key, subjects }: BacklogEntry): Inciden
   const isUnpaged =
     same !== undefined && pagesOfIncident(knowledge, same.id).length === 0 && !knowledge.calls.has(same.id);
   return (
-    openListedIncidents(knowledge).find((one) => incidentPageKeyOf(knowledge, one) === key) ?? (isUnpaged ? same : undefined)
+    openListedIncidents(knowledge).find((one) => incidentPageKeyOf(knowledge, one) === key) ??
+    (isUnpaged ? same : undefined)
   );
 }
 

@@ -273,7 +273,10 @@ function headline(context: QueryContext, focus: QuestionFocus, toolResults: read
     const early = earlyCondition(context, focus);
     if (early !== undefined)
       return words.notYetIncident(formatEngineObjectRef(early.object), renderStatement(early.summary));
-    const allHealthyText = words.noOpenIncident(entity?.id ?? focus.namespace ?? null, openListedIncidents(knowledge).length);
+    const allHealthyText = words.noOpenIncident(
+      entity?.id ?? focus.namespace ?? null,
+      openListedIncidents(knowledge).length,
+    );
     return hasErrors(focus, toolResults) ? `${allHealthyText} ${words.errorsQuoted()}` : allHealthyText;
   }
   const causeOf = (one: Incident) => withOwnNames(incidentCauseText({ knowledge }, one), one.namePrefix);

@@ -1,5 +1,5 @@
 import { datedDiagnosis, datedSignal } from '../../agent/knowledge/dated-figures.ts';
-import { symptomAlertsOf, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { listedIncidents, symptomAlertsOf } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { isSameRelease } from '../../model/changes/versions.ts';

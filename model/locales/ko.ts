@@ -1,4 +1,3 @@
-import { stormTexts } from './ko/storms.ts';
 import { agentTexts } from './ko/agent.ts';
 import { apiTexts } from './ko/api.ts';
 import { autonomyTexts } from './ko/autonomy.ts';
@@ -100,6 +99,7 @@ import { sliTexts } from './ko/slis.ts';
 import { stallTexts } from './ko/stalls.ts';
 import { stateAfterTexts } from './ko/state-after.ts';
 import { storesTexts } from './ko/stores.ts';
+import { stormTexts } from './ko/storms.ts';
 import { throughputTexts } from './ko/throughput.ts';
 import { tuiTexts } from './ko/tui.ts';
 import { tuiScreenTexts } from './ko/tui-screens.ts';

@@ -1,10 +1,10 @@
-import { type NotificationMessage } from '../../agent/ports.ts';
-import { AgentFaultTracker } from '../../daemon/self-fault.ts';
-import { reportOverload } from '../../daemon/own-problems/overload.ts';
-import { clusterSizeAdvice } from '../../daemon/cluster-size.ts';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
+import type { NotificationMessage } from '../../agent/ports.ts';
+import { clusterSizeAdvice } from '../../daemon/cluster-size.ts';
+import { reportOverload } from '../../daemon/own-problems/overload.ts';
 import { type Overload, type ResourceUse, watchResourceUse } from '../../daemon/resource-use.ts';
+import { AgentFaultTracker } from '../../daemon/self-fault.ts';
 
 const limits = { memoryBytes: 100, cpuRatio: 0.5, callsPerMinute: 60 };
 

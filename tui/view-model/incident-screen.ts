@@ -1,4 +1,3 @@
-import { stormSections } from '../../views/storm.ts';
 import type { DecisionId, IncidentId } from '../../model/entity.ts';
 import { t, term } from '../../model/messages/language.ts';
 import { formatTimeOfDay } from '../../model/text.ts';
@@ -15,6 +14,7 @@ import { investigationHeading, investigationRows } from '../../views/investigati
 import { newLogLineText } from '../../views/new-log-lines.ts';
 import { optionText } from '../../views/options.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
+import { stormSections } from '../../views/storm.ts';
 import {
   type DetailBlock,
   detailBlockLines,

@@ -1,4 +1,3 @@
-import { partsOf } from '../../agent/knowledge/storms.ts';
 import { declaredSurgeOf } from '../../agent/guard/run-once.ts';
 import { isDangerCheck } from '../../agent/knowledge/briefing/dangers.ts';
 import { type FaultSummary, inOwnersNames } from '../../agent/knowledge/briefing/summary.ts';
@@ -8,6 +7,7 @@ import { isRequestIncident } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { recall } from '../../agent/knowledge/recall.ts';
 import { leavesBadVersion } from '../../agent/knowledge/rejected-versions.ts';
+import { partsOf } from '../../agent/knowledge/storms.ts';
 import { type ActionSpec, actionEntryOf, isCustomAction, settingsOf } from '../../model/actions.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { RankedCause } from '../../model/incident.ts';
@@ -75,7 +75,10 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     ...optionalWrittenField(present, decision),
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),
-    diff: plansOf(sources, plan).flatMap((one) => [...patchLinesOf(one), ...rollbackDiffLines(one, sources.inventory ?? null)]),
+    diff: plansOf(sources, plan).flatMap((one) => [
+      ...patchLinesOf(one),
+      ...rollbackDiffLines(one, sources.inventory ?? null),
+    ]),
     chart: isAhead ? effectChart(sources, plan, incident ? impactsOfIncident(sources, incident) : []) : null,
     blocks: isAhead ? blocks : [],
     commands,
@@ -125,7 +128,11 @@ function rowsOf(sources: SituationSources, decision: Decision, summary: FaultSum
     row('why', t`Why`, why),
     row('log', t`Log`, linesOf('log')),
     row('earlier', t`Earlier`, isAhead ? linesOf('earlier') : []),
-    row('change', t`Change`, rollout ? rolloutApprovalTerminalLines(rollout) : (plan.parts ? stormChangeLines : changeLines)(sources, others)),
+    row(
+      'change',
+      t`Change`,
+      rollout ? rolloutApprovalTerminalLines(rollout) : (plan.parts ? stormChangeLines : changeLines)(sources, others),
+    ),
     row('downtime', t`Downtime`, isOutage ? downtime : []),
     row('affects', t`Affects`, [
       ...(rollout || isOutage || others.steps.length === 0 ? [] : affectsLines(plan, summary)),
@@ -206,7 +213,8 @@ function undiagnosedWhyLines(sources: SituationSources, decision: Decision): str
     return [current ? t`the diagnosis has changed to: ${causeText(current)}` : '', renderStatement(plan.summary)];
   }
   const incident = sources.knowledge.incidents.get(plan.incidentId);
-  if (incident && !isRequestIncident(incident) && (plan.undoes || plan.parts || diagnosedCauseOf(sources, plan))) return null;
+  if (incident && !isRequestIncident(incident) && (plan.undoes || plan.parts || diagnosedCauseOf(sources, plan)))
+    return null;
   return [...(hasFault(plan) ? [causeText(plan.cause)] : []), renderStatement(plan.summary)];
 }
 

@@ -1,6 +1,6 @@
 import { isSameCause } from '../../agent/knowledge/feedback-history.ts';
 import { conditionEntitiesOf } from '../../agent/knowledge/incident-entities.ts';
-import { isIncidentStillUnhealthy, openIncidents, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { isIncidentStillUnhealthy, listedIncidents, openIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { conditionTitle } from '../../model/conditions/condition-lines.ts';
 import type { EntityRef } from '../../model/entity.ts';

@@ -1,5 +1,10 @@
 import { explainIncidentBlocks } from '../../agent/knowledge/blocked-by.ts';
-import { externalSilenceOf, openListedIncidents, silencedUntilMs, listedIncidents } from '../../agent/knowledge/incident-queries.ts';
+import {
+  externalSilenceOf,
+  listedIncidents,
+  openListedIncidents,
+  silencedUntilMs,
+} from '../../agent/knowledge/incident-queries.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import { activeMuteOf } from '../../agent/knowledge/notifications.ts';
 import { entityKey } from '../../model/entity.ts';

@@ -1,5 +1,5 @@
-import { listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { sourceFixOf } from '../../agent/execute/unattended-notice.ts';
+import { listedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { outstandingChanges } from '../../agent/knowledge/outstanding.ts';
 import type { Incident } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';

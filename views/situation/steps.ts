@@ -1,5 +1,3 @@
-import { offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
-import { decisionsOfStorm, isStorm, openFaultsOfStorm, runsInWaves, type StormIncident, withStormId } from '../../agent/knowledge/storms.ts';
 import { measuredAfterMs } from '../../agent/analyze/services/repair-aftermath.ts';
 import {
   countedRepairAtMs,
@@ -10,12 +8,21 @@ import {
 } from '../../agent/knowledge/blocks.ts';
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
 import { alreadyDone, nextStepOf, rollbackAdviceOf } from '../../agent/knowledge/briefing/next-step.ts';
+import { offeredRepairOf } from '../../agent/knowledge/briefing/offers.ts';
 import { applicationsOfIncident, withoutWorkOfOthers } from '../../agent/knowledge/briefing/work-impacts.ts';
 import { attemptsFor } from '../../agent/knowledge/incident-attempts.ts';
 import { externalSilenceOf, silencedUntilMs } from '../../agent/knowledge/incident-queries.ts';
 import { titleCauseOf } from '../../agent/knowledge/incident-title.ts';
 import type { Decision } from '../../agent/knowledge/knowledge.ts';
 import { isRuledOutByModel, modelAnswerOf } from '../../agent/knowledge/model-answer.ts';
+import {
+  decisionsOfStorm,
+  isStorm,
+  openFaultsOfStorm,
+  runsInWaves,
+  type StormIncident,
+  withStormId,
+} from '../../agent/knowledge/storms.ts';
 import { likelyChangesOf } from '../../agent/knowledge/undo-queries.ts';
 import { manualRollbackOf } from '../../model/changes/deploys.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
@@ -88,12 +95,16 @@ export function nextSteps(
     ...ofStorms.map(({ incidentId }) => incidentId),
   ]);
   // A plan that only one fault of a storm has is shown under the storm.
-  const shownUnder = (id: IncidentId) => withStormId(knowledge, id).find((one) => incidents.some((shown) => shown.id === one)) ?? id;
+  const shownUnder = (id: IncidentId) =>
+    withStormId(knowledge, id).find((one) => incidents.some((shown) => shown.id === one)) ?? id;
   const unplanned = new Set(
     causes.filter(({ incidentIds }) => !incidentIds.some((id) => planned.has(id))).map(({ incidentId }) => incidentId),
   );
   return [
-    ...[...live, ...distinct.values()].map((one) => ({ ...stepOfDecision(sources, one), incidentId: shownUnder(one.plan.incidentId) })),
+    ...[...live, ...distinct.values()].map((one) => ({
+      ...stepOfDecision(sources, one),
+      incidentId: shownUnder(one.plan.incidentId),
+    })),
     ...ofStorms,
     ...incidents.flatMap((one) => (unplanned.has(one.id) && manualStep(sources, one)) || []),
   ]

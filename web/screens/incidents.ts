@@ -1,4 +1,3 @@
-import { stormSections, stormView } from '../../views/storm.ts';
 import { entityKey, type IncidentId } from '../../model/entity.ts';
 import type { Incident, RankedCause } from '../../model/incident.ts';
 import { confidenceLevelText } from '../../model/incidents/confidence-level.ts';
@@ -7,7 +6,13 @@ import { t, term, translated } from '../../model/messages/language.ts';
 import { type Rendered, renderForDisplay } from '../../model/messages/render.ts';
 import { countedText, dateText, entityDisplayName, formatPropertyOfEntity, formatTimeOfDay } from '../../model/text.ts';
 import { abnormalSeriesText } from '../../views/abnormal-series.ts';
-import { afterRepairLines, incidentStartMs, isWorthKeeping, recallAll, listedIncidents } from '../../views/agent-api.ts';
+import {
+  afterRepairLines,
+  incidentStartMs,
+  isWorthKeeping,
+  listedIncidents,
+  recallAll,
+} from '../../views/agent-api.ts';
 import { briefingOf } from '../../views/briefing.ts';
 import { incidentProbabilities, incidentProbabilityLines } from '../../views/feedback.ts';
 import { Html, html } from '../../views/html/html.ts';
@@ -21,6 +26,7 @@ import { weeklyReport } from '../../views/reporting/week.ts';
 import { situationSourcesOf } from '../../views/situation/sources.ts';
 import { incidentTitle } from '../../views/situation/titles.ts';
 import type { NextStep } from '../../views/situation/types.ts';
+import { stormSections, stormView } from '../../views/storm.ts';
 import { dialogButton, reasonInputHtml } from '../dialog.ts';
 import { briefLinkHtml } from './brief.ts';
 import { ownButton, ownerHtml, stepCards } from './cards.ts';
@@ -109,7 +115,9 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  const ofStorm = stormSections(stormView(knowledge, incident)).map(({ title, lines }) => sectionHtml(title, listHtml(lines)));
+  const ofStorm = stormSections(stormView(knowledge, incident)).map(({ title, lines }) =>
+    sectionHtml(title, listHtml(lines)),
+  );
   return html`${lead}${ofStorm}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}
 ${isOpen ? sectionHtml(t`Intervene`, html`<div class="buttons"><span>${propose}</span>${muteButtons(props, incident)}${cards.length === 0 ? html`${ownButton(incident.id, 'O')}${ownerHtml(props, incident.id)}` : null}</div>`) : null}

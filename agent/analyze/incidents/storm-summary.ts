@@ -86,7 +86,8 @@ function entityOf(trait: SharedTrait, lead: Incident, faults: readonly Incident[
 
 function titleOf(trait: SharedTrait, faults: readonly Incident[], workloads: number, scope: SummaryScope): Statement {
   const count = faults.filter(({ resolution }) => resolution !== 'merged').length;
-  const affected = workloads > 1 ? templated(phrase('{0} workloads'), workloads) : templated(phrase('{0} components'), count);
+  const affected =
+    workloads > 1 ? templated(phrase('{0} workloads'), workloads) : templated(phrase('{0} components'), count);
   switch (trait.kind) {
     case 'dependency':
       return templated(phrase('{0} are affected by a fault of their dependency {1}'), affected, trait.id);
@@ -105,7 +106,9 @@ function titleOf(trait: SharedTrait, faults: readonly Incident[], workloads: num
 
 function lostNodesOf(faults: readonly Incident[], { knowledge: { signals, clearedSignals } }: SummaryScope): string[] {
   const lost = faults.flatMap(({ signalIds, entity }) => {
-    const down = signalIds.flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? []).filter(({ kind }) => kind === 'node-down');
+    const down = signalIds
+      .flatMap((id) => signals.get(id) ?? clearedSignals.get(id) ?? [])
+      .filter(({ kind }) => kind === 'node-down');
     return down.length === 0 && entity.kind === 'node' ? entity.id : down.map((signal) => signal.entity.id);
   });
   return [...new Set(lost)];

@@ -1,4 +1,4 @@
-import { type CauseLayer } from '../../../model/conditions/condition.ts';
+import type { CauseLayer } from '../../../model/conditions/condition.ts';
 import { causeTraits, diagnosisConfidenceMin, type RankedCause } from '../../../model/incident.ts';
 import type { SharedTrait } from '../../../model/incidents/storm.ts';
 import { placeOnlyCauses } from '../../../model/incidents/symptom-causes.ts';
@@ -94,7 +94,11 @@ const subjectWorkloadsOf = (tracked: TrackedIncident, topology: Topology): strin
   servicesBehind(topology, ownCauseOf(tracked)?.entity ?? tracked.incident.entity);
 
 const subjectNodesOf = ({ signals }: TrackedIncident): string[] => [
-  ...new Set(signals.values().flatMap(({ entity, severity }) => (entity.kind === 'node' && severity !== 'info' ? [entity.id] : []))),
+  ...new Set(
+    signals
+      .values()
+      .flatMap(({ entity, severity }) => (entity.kind === 'node' && severity !== 'info' ? [entity.id] : [])),
+  ),
 ];
 
 /** The workloads whose signals an incident holds. A queue's are its consumers. */
@@ -106,7 +110,9 @@ export function affectedWorkloadsOf({ incident }: TrackedIncident, topology: Top
 
 /** Whether a fault began soon after another, or so shortly before it that it may only have been seen first. */
 const follows = ({ incident }: TrackedIncident, otherAtMs: number | undefined, withinMs = sameFaultMs): boolean =>
-  otherAtMs !== undefined && incident.openedAtMs >= otherAtMs - causeLateMs && incident.openedAtMs <= otherAtMs + withinMs;
+  otherAtMs !== undefined &&
+  incident.openedAtMs >= otherAtMs - causeLateMs &&
+  incident.openedAtMs <= otherAtMs + withinMs;
 
 /** A fault with a cause of its own follows only a dependency that is down. A mere symptom follows any faulty one. */
 function faultyDependenciesOf(
@@ -139,7 +145,11 @@ function faultyNodesOf(
   return [...(isLost ? [lostNodes] : []), ...nodeIds.map((id) => ({ kind: 'node', id }) as const)];
 }
 
-function changesOf(tracked: TrackedIncident, workloadIds: readonly string[], { rolloutsAtMs }: Surroundings): SharedTrait[] {
+function changesOf(
+  tracked: TrackedIncident,
+  workloadIds: readonly string[],
+  { rolloutsAtMs }: Surroundings,
+): SharedTrait[] {
   const { openedAtMs } = tracked.incident;
   const isJustBefore = (atMs: number) => atMs <= openedAtMs && openedAtMs - atMs <= changeShowsWithinMs;
   return workloadIds.some((id) => rolloutsAtMs.get(id)?.some(isJustBefore)) ? [{ kind: 'change', id: '' }] : [];

@@ -195,5 +195,7 @@ function recordOf(
   if (isSame && traits.size === known.storm.shared.length) return [];
   const shared = [...traits.values()].sort((a, b) => traitOrder.indexOf(a.kind) - traitOrder.indexOf(b.kind));
   const base = known ?? { id, openedAtMs: firstOnsetMs, state: 'open', decisionIds: [] };
-  return [summarizeStorm({ ...base, storm: { ...known?.storm, shared, tier } }, faults, { knowledge, topology, nowMs })];
+  return [
+    summarizeStorm({ ...base, storm: { ...known?.storm, shared, tier } }, faults, { knowledge, topology, nowMs }),
+  ];
 }

@@ -1,4 +1,3 @@
-import { repairKeyOf, runsInWaves } from '../../knowledge/storms.ts';
 import { lazily } from '../../../model/collections/memoize.ts';
 import type { DecisionId } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -8,6 +7,7 @@ import { minuteMs } from '../../../model/time.ts';
 import { endingOf, unattendedRepairsOf } from '../../knowledge/attempts.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { type RejectedVersion, rejectedVersionsOf } from '../../knowledge/rejected-versions.ts';
+import { repairKeyOf, runsInWaves } from '../../knowledge/storms.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
 import { isBoundedTrial, unattendedTrialsOf } from '../unattended-trials.ts';

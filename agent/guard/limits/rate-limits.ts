@@ -1,6 +1,6 @@
-import { lazily } from '../../../model/collections/memoize.ts';
 import { type ActionName, type ActionSpec, actionEntryOf, actionSets, isPagingAction } from '../../../model/actions.ts';
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
+import { lazily } from '../../../model/collections/memoize.ts';
 import { type EntityKey, entityKey } from '../../../model/entity.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
@@ -85,12 +85,15 @@ type Change = Pick<ActionHistoryEntry, 'decisionId' | 'incidentId' | 'name'>;
  */
 function stormRepairKeys({ facts: { history, stormIdOf } }: GuardContext): (change: Change) => string | undefined {
   const firstDecisions = lazily(
-    () => new Map(history.toReversed().map(({ incidentId, name, decisionId }) => [`${incidentId} ${name}`, decisionId])),
+    () =>
+      new Map(history.toReversed().map(({ incidentId, name, decisionId }) => [`${incidentId} ${name}`, decisionId])),
   );
   return ({ decisionId, incidentId, name }) => {
     const stormId = incidentId ? stormIdOf?.(incidentId) : undefined;
     if (stormId === undefined || name === null || isWrittenAction(name)) return undefined;
-    return (firstDecisions().get(`${incidentId} ${name}`) ?? decisionId) === decisionId ? `${stormId} ${name}` : undefined;
+    return (firstDecisions().get(`${incidentId} ${name}`) ?? decisionId) === decisionId
+      ? `${stormId} ${name}`
+      : undefined;
   };
 }
 

@@ -13,15 +13,33 @@ const retryMs = 5_000;
  */
 export function checkWaves({ plan, facts: { wave, severity }, approval }: GuardContext): GuardCheck[] {
   if (plan.parts !== undefined)
-    return [failedCheck(name, 'deny', 'GUARD_INVALID_PARAMETERS', templated(phrase('the request of a storm runs only through its parts')))];
+    return [
+      failedCheck(
+        name,
+        'deny',
+        'GUARD_INVALID_PARAMETERS',
+        templated(phrase('the request of a storm runs only through its parts')),
+      ),
+    ];
   if (wave === undefined) return [];
   const { number, size, hasRoom, failure } = wave;
   const pace =
     hasRoom || severity === 1
-      ? passedCheck(name, templated(phrase('it runs in wave {0} of the storm’s repair, which has at most {1} plans'), number, size))
-      : failedCheck(name, 'deny', 'GUARD_NEXT_WAVE', templated(phrase('it waits until most of the {1} plans of wave {0} have helped'), number, size), retryMs);
+      ? passedCheck(
+          name,
+          templated(phrase('it runs in wave {0} of the storm’s repair, which has at most {1} plans'), number, size),
+        )
+      : failedCheck(
+          name,
+          'deny',
+          'GUARD_NEXT_WAVE',
+          templated(phrase('it waits until most of the {1} plans of wave {0} have helped'), number, size),
+          retryMs,
+        );
   if (failure === null) return [pace];
-  const text = phrase('the same repair has not helped elsewhere in this storm: {0} of the {1} plans of a wave failed, such as {2}');
+  const text = phrase(
+    'the same repair has not helped elsewhere in this storm: {0} of the {1} plans of a wave failed, such as {2}',
+  );
   const why = templated(text, failure.failed, failure.begun, failure.decisionId);
   // Its approver did not know of the failure.
   const isOutdated = approval !== null && approval.requestedAtMs <= failure.atMs;

@@ -1,4 +1,3 @@
-import { partsOf } from '../storms.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { hasUndoStep } from '../../../model/plans/moves.ts';
 import { isMigrationWarning } from '../../../model/plans/plan-evidence.ts';
@@ -6,6 +5,7 @@ import { keepsVersionOnData } from '../../../model/plans/state-after.ts';
 import { hasTemplate, type Statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
+import { partsOf } from '../storms.ts';
 import { restartCaveatOf } from './changes.ts';
 import { distinctLines } from './plain-words.ts';
 

@@ -1,5 +1,4 @@
-import { type IncidentId } from '../../../model/entity.ts';
-import { decidingFaultOf, isPlanOfIncident, isStorm, type StormIncident } from '../storms.ts';
+import type { IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { patchReviewOf } from '../../../model/patches/patch-review.ts';
@@ -12,6 +11,7 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { lastDecision } from '../blocks.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
 import { isRuledOutByModel } from '../model-answer.ts';
+import { decidingFaultOf, isPlanOfIncident, isStorm, type StormIncident } from '../storms.ts';
 import { writtenLinesOf } from './written-lines.ts';
 import { isWholeOnPage } from './written-page.ts';
 

@@ -1,4 +1,3 @@
-import { partsOf } from '../storms.ts';
 import { settingsOf } from '../../../model/actions.ts';
 import { shownFieldsOf } from '../../../model/changes/change-lines.ts';
 import type { FieldChange } from '../../../model/conditions/condition.ts';
@@ -12,7 +11,8 @@ import { isWrittenPlan } from '../../../model/plans/written-steps.ts';
 import { type Statement, templated, verbatimStatement } from '../../../model/statement.ts';
 import { percentText } from '../../../model/text.ts';
 import type { GuardCheck, Verdict } from '../../../model/verdict.ts';
-import { type Decision, type Knowledge } from '../knowledge.ts';
+import type { Decision, Knowledge } from '../knowledge.ts';
+import { partsOf } from '../storms.ts';
 import { fieldLines } from './changes.ts';
 import { isDangerCheck } from './dangers.ts';
 import { distinctLines } from './plain-words.ts';
@@ -42,7 +42,10 @@ export function summarizeRepair(
 ): RepairSummary {
   const asks = verdict !== null && (verdict.effect === 'ask' || approval?.state === 'requested');
   const parts = plan.parts && knowledge ? partsOf(knowledge, plan) : [{ verdict }];
-  const downtime = downtimeOf(plan, parts.flatMap((part) => part.verdict?.checks ?? []));
+  const downtime = downtimeOf(
+    plan,
+    parts.flatMap((part) => part.verdict?.checks ?? []),
+  );
   const [reason = null, ...others] = asks ? reasonsToAsk(verdict, dangers.length > 0) : [];
   return {
     title: planTitleOf(plan),

@@ -1,9 +1,9 @@
-import { affectedLines } from './affected.ts';
 import { inOwnNames, namePrefixOf } from '../../../model/incidents/own-names.ts';
 import { hasTemplate, type Statement } from '../../../model/statement.ts';
 import { titleCauseOf } from '../incident-title.ts';
 import { riskNotes } from '../model-advice.ts';
 import { modelAnswerOf } from '../model-answer.ts';
+import { affectedLines } from './affected.ts';
 import { dangersOf } from './dangers.ts';
 import { earlierFaultLines } from './earlier-fault.ts';
 import { explainFault, type FaultExplanation } from './explanation.ts';

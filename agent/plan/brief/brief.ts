@@ -1,4 +1,3 @@
-import { stormOf } from '../../knowledge/storms.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { inLanguage } from '../../../model/messages/language.ts';
@@ -7,6 +6,7 @@ import { sum } from '../../../model/statistics.ts';
 import { inTimeZone, isoTime } from '../../../model/text.ts';
 import { isOnlyPredicted } from '../../analyze/incidents/only-predicted.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
+import { stormOf } from '../../knowledge/storms.ts';
 import { instanceAtAddress } from '../../monitor/instance-addresses.ts';
 import { withoutPromptInjection } from '../../monitor/logs/prompt-injection.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';

@@ -1,7 +1,7 @@
-import { leadFaultOf } from '../../knowledge/storms.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import type { Brief } from '../../../model/plans/brief.ts';
+import { leadFaultOf } from '../../knowledge/storms.ts';
 import { menuOf } from '../menu/menu.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import { situationOf } from '../situation.ts';

@@ -1,6 +1,4 @@
-import { sum } from '../../../model/statistics.ts';
-import { type IncidentId } from '../../../model/entity.ts';
-import { type StormIncident, stormOf } from '../../knowledge/storms.ts';
+import type { IncidentId } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
@@ -8,6 +6,7 @@ import { isChosenByModel } from '../../../model/plans/chooser.ts';
 import { isReadingPlan } from '../../../model/plans/written-steps.ts';
 import { isDoubt } from '../../../model/signal.ts';
 import { statement, templated } from '../../../model/statement.ts';
+import { sum } from '../../../model/statistics.ts';
 import { hourMs, minuteMs, secondMs } from '../../../model/time.ts';
 import { harmPagesAfterMs } from '../../analyze/incidents/timing.ts';
 import { applicationOfIncident } from '../../analyze/services/incident-application.ts';
@@ -15,6 +14,7 @@ import { settlesMs } from '../../analyze/services/repair-aftermath.ts';
 import { exhaustionsOfIncident, isUrgentStage } from '../../knowledge/exhaustions.ts';
 import { openIncidents } from '../../knowledge/incident-queries.ts';
 import { adviceDueAtMs } from '../../knowledge/model-advice.ts';
+import { type StormIncident, stormOf } from '../../knowledge/storms.ts';
 import { likelyChangesOf } from '../../knowledge/undo-queries.ts';
 import type { StepLog } from '../../step-log.ts';
 import { faultOf, moveScopeOf } from '../moves/fault.ts';
@@ -84,7 +84,9 @@ function askAboutStorm(
 ): void {
   const turnsOf = (id: IncidentId) => incidentPlanningOf(agent.planner, id).turns;
   const repliesTo = (id: IncidentId) => agent.knowledge.drafts.get(id)?.length ?? 0;
-  const asked = sum(storm.faultIds.map((id) => Math.max(repliesTo(id), agent.planner.byIncident.get(id)?.turns.sentAtMs.length ?? 0)));
+  const asked = sum(
+    storm.faultIds.map((id) => Math.max(repliesTo(id), agent.planner.byIncident.get(id)?.turns.sentAtMs.length ?? 0)),
+  );
   const hasReply = storm.faultIds.some(repliesTo);
   const leader =
     faults.find(({ id }) => turnsOf(id).current?.isSent) ?? faults.find(({ id }) => id === storm.leadId) ?? faults[0]!;

@@ -1,15 +1,15 @@
-import { phrase } from '../../../model/messages/language.ts';
-import { type Operator } from '../../../model/plans/approval.ts';
-import { type Plan } from '../../../model/plan.ts';
-import { type Knowledge, type Decision } from '../../knowledge/knowledge-types.ts';
-import { type IncidentId, noIncident } from '../../../model/entity.ts';
-import { isStorm, openFaultsOfStorm, partsOf } from '../../knowledge/storms.ts';
 import type { AgentCommand, CommandRequest, CommandResult, ProposalCommand } from '../../../model/command.ts';
+import { type IncidentId, noIncident } from '../../../model/entity.ts';
+import { phrase } from '../../../model/messages/language.ts';
+import type { Plan } from '../../../model/plan.ts';
+import type { Operator } from '../../../model/plans/approval.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
+import type { Decision, Knowledge } from '../../knowledge/knowledge-types.ts';
+import { isStorm, openFaultsOfStorm, partsOf } from '../../knowledge/storms.ts';
 import type { StepLog } from '../../step-log.ts';
 import { askModelNow } from '../model/trigger.ts';
-import { submitProposal, whyClosedToProposals, decideAgain } from './admit.ts';
+import { decideAgain, submitProposal, whyClosedToProposals } from './admit.ts';
 import { compileProposal } from './compile.ts';
 import { investigationContext, proposalContext } from './context.ts';
 import { listMoves } from './list-moves.ts';
@@ -34,7 +34,8 @@ export function runProposalCommand(
   { command, person: operator, idempotencyKey }: CommandRequest & { readonly command: ProposalCommand | OfferAgain },
   nowMs: number,
 ): CommandResult<Statement> | null {
-  if (command.type === 'offer-again') return offerAgain(agent, log, { command, person: operator, idempotencyKey }, nowMs);
+  if (command.type === 'offer-again')
+    return offerAgain(agent, log, { command, person: operator, idempotencyKey }, nowMs);
   const isQuery = command.type === 'list-moves' || (command.type === 'propose' && command.dryRun);
   const refused =
     checkRateLimit(agent, operator.id, isQuery, nowMs) ??
@@ -96,10 +97,14 @@ function offerAgain(
     return submitProposal(agent, { plan, dryRun: false, caller: { personId: person.id, idempotencyKey } }, nowMs);
   }
   // The parts of a storm's request keep their rehearsals, which would take minutes to repeat. A new request gathers them.
-  const results = partsOf(agent.knowledge, earlier.plan).map((part) => decideAgain(agent, log, repeatOf(part, person, nowMs), nowMs));
+  const results = partsOf(agent.knowledge, earlier.plan).map((part) =>
+    decideAgain(agent, log, repeatOf(part, person, nowMs), nowMs),
+  );
   const count = results.filter(({ ok }) => ok).length;
   const text = phrase('{0} of the {1} plans of {2} are offered again, and one request will hold them in a moment');
-  return count === 0 && results[0] ? results[0] : { ok: true, message: templated(text, count, results.length, earlier.id) };
+  return count === 0 && results[0]
+    ? results[0]
+    : { ok: true, message: templated(text, count, results.length, earlier.id) };
 }
 
 function repeatOf(earlier: Decision, person: Operator, nowMs: number): Plan {

@@ -1,4 +1,3 @@
-import { checkClusterSize } from '../../../daemon/cluster-size.ts';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import stringWidth from 'string-width';
@@ -18,6 +17,7 @@ import { checkClusterNames } from '../../../daemon/check-names.ts';
 import { checkExternalServices } from '../../../daemon/check-services/check-services.ts';
 import { checkPagingCoverage } from '../../../daemon/check-services/paging-coverage.ts';
 import { sendTestPage } from '../../../daemon/check-services/test-page.ts';
+import { checkClusterSize } from '../../../daemon/cluster-size.ts';
 import { checkCommands, checkCommandsFile } from '../../../daemon/commands/check-commands.ts';
 import { checkCustomActions } from '../../../daemon/custom-actions/check.ts';
 import { checkLooks } from '../../../daemon/looks/check-looks.ts';

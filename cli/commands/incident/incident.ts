@@ -1,4 +1,3 @@
-import { stormSections } from '../../../views/storm.ts';
 import { conditionLines, diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { confidenceLevelText } from '../../../model/incidents/confidence-level.ts';
 import { phrase, t, term } from '../../../model/messages/language.ts';
@@ -30,6 +29,7 @@ import { proposalLines } from '../../../views/proposal.ts';
 import { withSituation } from '../../../views/situation/situation.ts';
 import { idCells } from '../../../views/situation/text.ts';
 import type { NextStep } from '../../../views/situation/types.ts';
+import { stormSections } from '../../../views/storm.ts';
 import { incidentLinkLines } from '../../../views/web-link.ts';
 import { writtenTerminalLines } from '../../../views/written-text.ts';
 import { loadConfig } from '../../config-file.ts';
@@ -170,7 +170,11 @@ export function incidentText(
     '',
     ...(view.stormId ? [t`It is one fault of the storm ${view.stormId}.`] : []),
     ...summaryLines(view, width),
-    ...stormSections(view.storm).flatMap(({ title, lines }) => ['', title.toUpperCase(), ...wrap(lines.map((line) => `  ${line}`))]),
+    ...stormSections(view.storm).flatMap(({ title, lines }) => [
+      '',
+      title.toUpperCase(),
+      ...wrap(lines.map((line) => `  ${line}`)),
+    ]),
     ...incidentLinkLines(pageUrl, incident.id),
   ];
   const investigation = view.investigation ? ['', ...investigationLines(view.investigation, width)] : [];

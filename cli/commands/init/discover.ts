@@ -1,6 +1,6 @@
+import type { LocalStack } from '../../../agent/integration.ts';
 import { defaultOwnMemoryBytes } from '../../../config/schema.ts';
 import { clusterSizeAdvice } from '../../../daemon/cluster-size.ts';
-import type { LocalStack } from '../../../agent/integration.ts';
 import { discoverStack } from '../../../daemon/discovery/discover-stack.ts';
 import { type JoinedScans, joinScans } from '../../../daemon/discovery/join-scans.ts';
 import { type PublishedPort, publishedPortsOf } from '../../../daemon/discovery/published-ports.ts';

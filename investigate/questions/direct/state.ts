@@ -1,5 +1,5 @@
 import { datedSignal } from '../../../agent/knowledge/dated-figures.ts';
-import { openListedIncidents, listedIncidents } from '../../../agent/knowledge/incident-queries.ts';
+import { listedIncidents, openListedIncidents } from '../../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../../agent/knowledge/incident-start.ts';
 import { isInInventory } from '../../../agent/monitor/inventory-index.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';

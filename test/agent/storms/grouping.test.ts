@@ -12,7 +12,11 @@ const sharedBy = (cluster: StormCluster) => cluster.incidents().map(({ storm }) 
 test('crashes that begin together are one incident that counts and lists its workloads, and pages once', () => {
   const cluster = new StormCluster(16, observing).crash(range(4)).run(6).crash(range(8, 4)).run(120);
   expect(cluster.incidents()).toMatchObject([{ severity: 2, headline: expect.stringContaining('12 workloads') }]);
-  expect(cluster.incidents()[0]!.storm!.workloads).toEqual(range(12).map((n) => `w${n}`).sort());
+  expect(cluster.incidents()[0]!.storm!.workloads).toEqual(
+    range(12)
+      .map((n) => `w${n}`)
+      .sort(),
+  );
   expect(cluster.show()).toContain('AFFECTED WORKLOADS (12)');
   expect(cluster.show()).toContain('w11-1');
   expect(cluster.sent).toHaveLength(1);
@@ -52,7 +56,10 @@ test('different symptoms of workloads whose dependency is down are one incident 
   const edges = range(6, 1).map((n) => ({ kind: 'depends-on', from: workload(n), to: workload(0) }) as const);
   cluster.more = { ...cluster.more, edges };
   cluster.run(4).crash([0]);
-  cluster.set('w0-2', cluster.instances.filter(({ id }) => id === 'w0-1').map(({ state, ready, exits }) => ({ state, ready, exits }))[0]!);
+  cluster.set(
+    'w0-2',
+    cluster.instances.filter(({ id }) => id === 'w0-1').map(({ state, ready, exits }) => ({ state, ready, exits }))[0]!,
+  );
   cluster.run(10).crash(range(3, 1));
   cluster.report(...range(3, 4).map((n) => testCondition('no-backend', workload(n)))).run(100);
   expect(sharedBy(cluster)).toEqual([{ kind: 'dependency', id: 'w0' }]);
@@ -82,7 +89,9 @@ test('different symptoms after changes that were made together are one incident'
 test('two lost nodes that carry many workloads are one incident with one page', () => {
   const cluster = new StormCluster(40, observing);
   const lost = ['node-1', 'node-3'];
-  const nodes = testCluster().nodes.map((node) => (lost.includes(node.id) ? { ...node, state: 'not-ready' as const } : node));
+  const nodes = testCluster().nodes.map((node) =>
+    lost.includes(node.id) ? { ...node, state: 'not-ready' as const } : node,
+  );
   cluster.more = { ...cluster.more, nodes };
   cluster.instances = cluster.instances.map((one) => (lost.includes(one.nodeId!) ? { ...one, ready: false } : one));
   cluster.run(90);

@@ -33,11 +33,11 @@ export class StormCluster extends FaultyCluster {
       (n): Workload => ({ id: `w${n}`, role: 'worker', desired: 2, version: 'v2', previousVersion: 'v1', labels: {} }),
     );
     this.more = { workloads };
-    this.#usePolicy();
+    this.#applyPolicy();
     this.run(10);
   }
 
-  #usePolicy(): void {
+  #applyPolicy(): void {
     Object.assign(this.agent.guard, { policy: this.#policy, mode: this.#policy.mode });
   }
 
@@ -49,7 +49,11 @@ export class StormCluster extends FaultyCluster {
 
   #exit(id: string): void {
     const earlier = this.instances.find((one) => one.id === id)?.exits ?? [];
-    this.set(id, { state: 'stopped', ready: false, exits: [...earlier, { atMs: this.nowMs, code: 1, reason: 'exited' }] });
+    this.set(id, {
+      state: 'stopped',
+      ready: false,
+      exits: [...earlier, { atMs: this.nowMs, code: 1, reason: 'exited' }],
+    });
   }
 
   override run(seconds: number, until: () => boolean = () => false): this {
@@ -68,7 +72,7 @@ export class StormCluster extends FaultyCluster {
 
   override restart(): this {
     super.restart();
-    this.#usePolicy();
+    this.#applyPolicy();
     return this;
   }
 
@@ -85,7 +89,13 @@ export class StormCluster extends FaultyCluster {
   }
 
   answer(answer: 'approve' | 'deny' = 'approve', request = this.requests()[0]!, by = operator): this {
-    return this.submit(by, { type: 'answer', decisionId: request.id, planHash: request.planHash, answer, reason: null });
+    return this.submit(by, {
+      type: 'answer',
+      decisionId: request.id,
+      planHash: request.planHash,
+      answer,
+      reason: null,
+    });
   }
 
   get pageCount(): number {
@@ -98,7 +108,9 @@ export class StormCluster extends FaultyCluster {
 
   /** How many actions were sent in each burst. */
   waveSizes(): number[] {
-    const starts = this.actedAtMs.flatMap((atMs, index) => (atMs - (this.actedAtMs[index - 1] ?? 0) > 15_000 ? index : []));
+    const starts = this.actedAtMs.flatMap((atMs, index) =>
+      atMs - (this.actedAtMs[index - 1] ?? 0) > 15_000 ? index : [],
+    );
     return starts.map((start, index) => (starts[index + 1] ?? this.actedAtMs.length) - start);
   }
 }

@@ -8,7 +8,11 @@ import { operator, range, StormCluster } from './storm-cluster.ts';
 const asking = { extends: 'ask@2' };
 const firstReplicas = (numbers: readonly number[]) => numbers.map((n) => `w${n}-1`).sort();
 const untilFirstWave = (cluster: StormCluster) => cluster.run(60, () => cluster.actions.length > 0);
-const sourcesOf = ({ agent, nowMs }: StormCluster) => ({ knowledge: agent.knowledge, inventory: agent.monitor.inventory, nowMs });
+const sourcesOf = ({ agent, nowMs }: StormCluster) => ({
+  knowledge: agent.knowledge,
+  inventory: agent.monitor.inventory,
+  nowMs,
+});
 
 describe('an unattended repair', () => {
   test('runs in growing waves, and sends one notice and no page', () => {
@@ -40,7 +44,10 @@ describe('an unattended repair', () => {
   });
 
   test('finds its wave again after a restart of the agent', () => {
-    const cluster = untilFirstWave(new StormCluster(16).crash(range(10))).run(6).restart().run(10);
+    const cluster = untilFirstWave(new StormCluster(16).crash(range(10)))
+      .run(6)
+      .restart()
+      .run(10);
     expect(cluster.actions).toHaveLength(3);
     expect(cluster.run(180).restartedIds).toEqual(firstReplicas(range(10)));
   });
@@ -92,7 +99,10 @@ describe('a storm that needs a person', () => {
     expect(cluster.pages).toEqual([expect.stringContaining(`--plan ${request!.planHash.slice(0, 12)}`)]);
     const sources = sourcesOf(cluster);
     const { plan } = cluster.agent.knowledge.decisions.get(request!.id)!;
-    const shown = [buildApprovalCard(sources, request!.id)!.rows.find(({ key }) => key === 'change'), approvalParts(sources, plan)];
+    const shown = [
+      buildApprovalCard(sources, request!.id)!.rows.find(({ key }) => key === 'change'),
+      approvalParts(sources, plan),
+    ];
     for (const text of shown.map((one) => JSON.stringify(one)))
       expect([...new Set(text.match(/w\d+-\d/g))].sort()).toEqual(firstReplicas(range(24)));
     expect(cluster.run(20).actions).toEqual([]);
@@ -169,7 +179,9 @@ describe('a storm that needs a person', () => {
     const verdict = evaluatePlan(cluster.agent, plan, 'apply', cluster.nowMs)!;
     expect(verdict.checks).toContainEqual(expect.objectContaining({ name: 'waves', effect: 'deny' }));
     expect(unshownTextRefusal(sourcesOf(cluster), plan)).toBeNull();
-    expect(unshownTextRefusal(sourcesOf(cluster), { ...plan, steps: range(100).flatMap(() => plan.steps) })).not.toBeNull();
+    expect(
+      unshownTextRefusal(sourcesOf(cluster), { ...plan, steps: range(100).flatMap(() => plan.steps) }),
+    ).not.toBeNull();
   });
 });
 
