@@ -87,7 +87,9 @@ export function withUnjournalledIncidents(known: Knowledge, seen: Knowledge): Kn
     const same = openIncidentAbout(known, incidentSubjectsOf(seen, incident));
     if (same !== undefined && same.severity <= incident.severity) continue;
     const id = same?.id ?? incidentIdOfNumber(++number);
-    incidents.set(id, { ...incident, id, decisionIds: same?.decisionIds ?? [], waitsFor: null });
+    // The journal knows a storm's faults under other numbers, or not at all.
+    const { storm: _, ...shown } = incident;
+    incidents.set(id, { ...shown, id, decisionIds: same?.decisionIds ?? [], waitsFor: null });
     const diagnosis = seen.diagnoses.get(incident.id);
     if (diagnosis !== undefined) diagnoses.set(id, { ...diagnosis, incidentId: id });
   }

@@ -1,4 +1,5 @@
-import { openIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { leadFaultOf } from '../../agent/knowledge/storms.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Language } from '../../model/messages/language.ts';
 import type { AgentApi } from '../../views/agent-api.ts';
@@ -37,14 +38,17 @@ export function recordIncidentChartsAndNarratives(
   };
   function poll() {
     const context = api.queryContext();
-    for (const { id } of openIncidents(context.knowledge)) followed.add(id);
+    // The investigation of a storm's lead fault stands for all its faults.
+    for (const listed of openListedIncidents(context.knowledge))
+      for (const { id } of [listed, leadFaultOf(context.knowledge, listed)]) followed.add(id);
     for (const id of [...followed].slice(0, chartsAtOnceMax)) {
       followed.delete(id);
       const incident = context.knowledge.incidents.get(id);
       if (incident === undefined) continue;
       const chart = updateIncidentChart(context, id, investigations.store.chart(id));
       if (chart !== null) investigations.store.saveChart(id, context.nowMs, chart);
-      if (language !== null && needsLlmInvestigation(context, incident) && api.status?.().holdsLease !== false)
+      const isInvestigated = language !== null && incident.storm === undefined;
+      if (isInvestigated && needsLlmInvestigation(context, incident) && api.status?.().holdsLease !== false)
         drafting = drafting.finally(() => investigations.draft(id, language));
       if (context.nowMs - (incident.resolvedAtMs ?? context.nowMs) < afterEndMs) followed.add(id);
     }

@@ -4,6 +4,7 @@ import type { AgentNotification, CoreInput, CoreRequest } from '../../agent/core
 import { applyRecordToKnowledge, createKnowledge } from '../../agent/knowledge/knowledge.ts';
 import { redactRecord } from '../../agent/knowledge/redact.ts';
 import { step } from '../../agent/loop.ts';
+import type { LanguageModelRequest } from '../../agent/ports.ts';
 import { incidentText } from '../../cli/commands/incident/incident.ts';
 import { loadAgentFiles, packageRoot } from '../../daemon/agent-files.ts';
 import type { AgentCommand } from '../../model/command.ts';
@@ -66,6 +67,8 @@ export class FaultyCluster {
   /** The answer to a dry run; null for none. */
   preview: PatchPreview | null = null;
   dryRuns = 0;
+  /** The language model's reply to a request. Without it, no reply comes. */
+  replyTo?: (request: LanguageModelRequest) => object;
   readonly records: AgentRecord[] = [];
   /** Calls that change the cluster, as `instance.restart shop/web-1`. */
   readonly actions: string[] = [];
@@ -175,6 +178,11 @@ export class FaultyCluster {
     if (request.type === 'preview-patch') {
       this.dryRuns++;
       return this.preview ? [{ type: 'patch-previewed', requestId: request.requestId, preview: this.preview }] : [];
+    }
+    if (request.type === 'draft' && this.replyTo) {
+      const reply = JSON.stringify(this.replyTo(request.request));
+      const answer = { ok: true, reply, model: 'm', promptTokens: 1, completionTokens: 1 } as const;
+      return [{ type: 'drafted', requestId: request.requestId, answer }];
     }
     if (request.type === 'act') return [{ ...request, type: 'intent-kept' }];
     if (request.type !== 'send') return [];

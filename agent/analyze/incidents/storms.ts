@@ -118,7 +118,11 @@ function byTrait(faults: Iterable<FaultTraits>): { trait: SharedTrait; faults: F
       if (group.faults.at(-1) !== fault) group.faults.push(fault);
     }
   const rankOf = ({ kind }: SharedTrait) => traitOrder.indexOf(kind);
-  return [...groups.values()].sort((a, b) => rankOf(a.trait) - rankOf(b.trait) || b.faults.length - a.faults.length);
+  // Faults of one workload do not depend on it. They may still share a symptom.
+  const isReal = ({ trait, faults: alike }: { trait: SharedTrait; faults: FaultTraits[] }) =>
+    trait.kind !== 'dependency' ||
+    alike.some(({ spreads }) => !spreads.some((own) => keyOf(own) === keyOf(trait)));
+  return [...groups.values()].filter(isReal).sort((a, b) => rankOf(a.trait) - rankOf(b.trait) || b.faults.length - a.faults.length);
 }
 
 /** A diagnosis may come later than the storm, so what most of its faults have in common by now counts too. */
@@ -192,7 +196,7 @@ function recordOf(
     .flatMap((one) => registry.cases.get(one)?.incident ?? knowledge.incidents.get(one) ?? [])
     .filter(({ stormId }) => stormId === id);
   const isSame = joined.length === 0 && faults.length === known?.storm.faultIds.length;
-  if (isSame && traits.size === known.storm.shared.length) return [];
+  if (faults.length === 0 || (isSame && traits.size === known.storm.shared.length)) return [];
   const shared = [...traits.values()].sort((a, b) => traitOrder.indexOf(a.kind) - traitOrder.indexOf(b.kind));
   const base = known ?? { id, openedAtMs: firstOnsetMs, state: 'open', decisionIds: [] };
   return [

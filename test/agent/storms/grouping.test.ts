@@ -86,6 +86,13 @@ test('different symptoms after changes that were made together are one incident'
   expect(sharedBy(cluster)).toEqual([{ kind: 'change', id: '' }]);
 });
 
+test('many crashes in one workload share a symptom, and are not blamed on a dependency', () => {
+  const cluster = new StormCluster(16, observing);
+  cluster.instances = cluster.instances.map((one) => ({ ...one, workloadId: 'w0' }));
+  cluster.more = { workloads: [{ ...cluster.more.workloads![0]!, desired: 32 }] };
+  expect(sharedBy(cluster.run(4).crash(range(6)).run(10))).toEqual([{ kind: 'symptom', id: 'instance-crash' }]);
+});
+
 test('two lost nodes that carry many workloads are one incident with one page', () => {
   const cluster = new StormCluster(40, observing);
   const lost = ['node-1', 'node-3'];
