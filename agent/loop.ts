@@ -179,6 +179,10 @@ function runMonitor(agent: AgentState, log: StepLog, nowMs: number, inputs: read
         input satisfies never;
     }
   }
+  deriveFromInputs(agent, log, nowMs);
+}
+
+function deriveFromInputs(agent: AgentState, log: StepLog, nowMs: number): void {
   agent.guard.preflights.refresh(agent.monitor, agent.knowledge, log, nowMs);
   ingestCallMetrics(agent.monitor, nowMs);
   ingestAccessLogs(agent.monitor, nowMs);

@@ -9,6 +9,7 @@ import { activeFeedback } from '../knowledge/feedback-history.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import { isHarmByModel } from '../knowledge/model-advice.ts';
 import { withEarlierValues } from '../knowledge/model-outputs.ts';
+import { numberOfId } from '../knowledge/summaries.ts';
 import { likelyChangesOf } from '../knowledge/undo-queries.ts';
 import { teamDeclaredSlos } from '../monitor/domains.ts';
 import type { Monitor } from '../monitor/monitor.ts';
@@ -164,10 +165,7 @@ function withStorms(
 ): Incident[] {
   if (changed.length === 0 && !hasDiagnoses) return [];
   const { knowledge, monitor, analysis } = agent;
-  const lastNumber = Math.max(
-    knowledge.lastIncidentNumber,
-    ...changed.map(({ id }) => Number(id.slice('INC-'.length))),
-  );
+  const lastNumber = Math.max(knowledge.lastIncidentNumber, ...changed.map(({ id }) => numberOfId(id)));
   const ofStorms = groupStorms(analysis.incidents, { knowledge, monitor, nowMs }, lastNumber + 1);
   const replacedIds = new Set(ofStorms.map(({ id }) => id));
   return [...changed.filter(({ id }) => !replacedIds.has(id)), ...ofStorms];

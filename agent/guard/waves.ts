@@ -13,7 +13,7 @@ import type { Policy } from '../policy/policy.ts';
 /** Each wave may be this many times as large as the one before. A first wave of three then reaches 129 targets in three. */
 export const waveGrowth = 6;
 
-export interface WaveFailure {
+interface WaveFailure {
   readonly atMs: number;
   readonly failed: number;
   readonly begun: number;

@@ -2,7 +2,7 @@ import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { NotificationMessage } from '../../agent/ports.ts';
 import type { AgentShell } from '../../agent/shell.ts';
-import { attachAgentToSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
+import { attachAgentToSimulation } from '../../chaos/run.ts';
 import { loadPlaybooks } from '../../daemon/agent-files.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import { parseScenario } from '../../sim/scenario.ts';
@@ -11,7 +11,7 @@ import { type ApprovalView, approvalsView } from '../../views/approvals.ts';
 import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
 import { type StormSettings, stormScenarioText } from './storms.ts';
 
-interface StormRunSettings extends StormSettings, Pick<SimulatedAgentOptions, 'llm'> {
+interface StormRunSettings extends StormSettings {
   /** Keys of the policy file, which extends `autonomous@2` unless they say otherwise. */
   readonly policy?: Readonly<Record<string, unknown>>;
 }
@@ -38,7 +38,6 @@ export class StormRun {
       policy: policy.policy,
       playbooks: playbooks.playbooks,
       someoneCanAnswer: true,
-      ...(settings.llm && { llm: settings.llm }),
       notifiers: [{ name: 'receiver', notify: (note, done) => done(this.messages.push(note) > 0, 'received') }],
     });
   }

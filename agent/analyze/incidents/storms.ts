@@ -4,6 +4,7 @@ import type { SharedTrait } from '../../../model/incidents/storm.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { faultsOfStorm, openStorms, type StormIncident } from '../../knowledge/storms.ts';
+import { incidentIdOfNumber } from '../../knowledge/summaries.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { type Topology, topologyOf } from '../../monitor/topology.ts';
 import { intrusionIdOf } from './by-intrusion.ts';
@@ -66,7 +67,7 @@ export function groupStorms(registry: IncidentRegistry, scope: StormScope, nextN
   let number = nextNumber;
   const left = [...loose].flatMap(({ tracked }) => assign(tracked, undefined, nowMs));
   const records = gatherings.flatMap((gathering) => {
-    const id = gathering.known?.id ?? (`INC-${String(number++).padStart(4, '0')}` as const);
+    const id = gathering.known?.id ?? incidentIdOfNumber(number++);
     const joined = [...gathering.faults].flatMap(({ tracked }) => assign(tracked, id, nowMs));
     return [...joined, ...recordOf(gathering, id, joined, { ...scope, registry, topology })];
   });
@@ -198,7 +199,7 @@ function recordOf(
   const isSame = joined.length === 0 && faults.length === known?.storm.faultIds.length;
   if (faults.length === 0 || (isSame && traits.size === known.storm.shared.length)) return [];
   const shared = [...traits.values()].sort((a, b) => traitOrder.indexOf(a.kind) - traitOrder.indexOf(b.kind));
-  const base = known ?? { id, openedAtMs: firstOnsetMs, state: 'open', decisionIds: [] };
+  const base = known ?? { id, openedAtMs: firstOnsetMs, state: 'open' as const, decisionIds: [] };
   return [
     summarizeStorm({ ...base, storm: { ...known?.storm, shared, tier } }, faults, { knowledge, topology, nowMs }),
   ];
