@@ -39,7 +39,7 @@ import { describeIncidentForPage, type PageScope } from './page-details.ts';
 import { pageTitleOf } from './page-impact.ts';
 import { isUnhandled, leavesPageToRule, type PagingRuleScope, reasonToPage, unhandledMsMax } from './paging-rule.ts';
 import { stormRepairNotice } from './storm-notice.ts';
-import { reasonToPageStorm } from './storm-paging.ts';
+import { leavesPageToStorm, reasonToPageStorm } from './storm-paging.ts';
 import { isMereWarning, unrepairedCauseOf } from './unrepaired-cause.ts';
 
 /** How often active alerts are re-sent, in ms. Some receivers expire alerts that are not renewed. */
@@ -151,7 +151,8 @@ export function pageAfterAction(
   if (fault === undefined) return notification;
   const incident = stormOf(agent.knowledge, fault.id) ?? fault;
   if ([fault, incident].some(({ id }) => activeMuteOf(agent.knowledge, id, nowMs) !== null)) return null;
-  const mayBeRemediated = leavesPageToRule(agent, fault, notification);
+  const mayBeRemediated =
+    leavesPageToRule(agent, fault, notification) || leavesPageToStorm(agent, incident, notification);
   const shouldDefer = mayBeRemediated || externalSilenceOf(agent.knowledge, fault.id, nowMs) !== null;
   if (shouldDefer && notification.severity > 1) return null;
   // The reader may have had no page about this incident, so the page says what fails before what became of the action.

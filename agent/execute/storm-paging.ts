@@ -2,10 +2,11 @@ import { type Incident, isHighSeverity } from '../../model/incident.ts';
 import type { ReasonCode } from '../../model/plans/reason-codes.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
+import type { AgentNotification } from '../core.ts';
 import { lastDecision } from '../knowledge/blocks.ts';
 import { isIncidentStillUnhealthy, isMutedOrSilenced } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
-import { decisionsOfStorm, openFaultsOfStorm, type StormIncident } from '../knowledge/storms.ts';
+import { decisionsOfStorm, isStorm, openFaultsOfStorm, runsInWaves, type StormIncident } from '../knowledge/storms.ts';
 import { askingPartsOf, requestsOfStorm } from '../storms/storm-approvals.ts';
 import { type PagingRuleScope, type reasonToPage, repairsOnProof, unhandledMsMax } from './paging-rule.ts';
 
@@ -50,6 +51,22 @@ export function reasonToPageStorm(scope: PagingRuleScope, storm: StormIncident, 
   const hasDanger = asking.some(({ verdict }) => verdict.dangers !== undefined || verdict.checks.some(isWaveFailure));
   const waitMs = repairsOnProof(scope) && !hasDanger ? harmPagesAfterMs : isAsking ? 0 : unhandledMsMax;
   return status.aloneSinceMs !== null && nowMs - status.aloneSinceMs >= waitMs ? 'unhandled' : null;
+}
+
+/**
+ * Whether the page about one plan of a storm that did not succeed is left to the storm's rule. The waves may go on, and if they
+ * stop, the one page should hold the request to continue. A plan that has done harm, or left something behind, pages at once.
+ */
+export function leavesPageToStorm(
+  { knowledge }: PagingRuleScope,
+  incident: Incident,
+  { decisionId }: Pick<AgentNotification, 'decisionId'>,
+): boolean {
+  if (!isStorm(incident) || incident.resolvedAtMs !== null || !isHighSeverity(incident)) return false;
+  const decision = decisionId === null ? undefined : knowledge.decisions.get(decisionId);
+  if (!decision?.outcome || !runsInWaves(knowledge, decision.plan)) return false;
+  const { outcome } = decision;
+  return outcome.undone !== 'undo-failed' && outcome.experiment !== 'worse' && outcome.dropped === undefined;
 }
 
 const isWaveFailure = ({ code }: { readonly code: ReasonCode | null }): boolean => code === 'GUARD_WAVE_FAILED';

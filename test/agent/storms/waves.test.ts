@@ -37,6 +37,7 @@ describe('an unattended repair', () => {
     cluster.run(200);
     expect(new Set(cluster.restartedIds).size).toBe(3);
     expect(cluster.pageCount).toBe(1);
+    expect(cluster.pages.find((text) => text.includes('homeostat ack'))).toContain('homeostat approve');
     const card = buildApprovalCard(sourcesOf(cluster), cluster.requests()[0]!.id)!;
     expect(card.rows.find(({ key }) => key === 'warning')!.lines.join()).toContain('has not helped');
     cluster.incurable.clear();
