@@ -33,6 +33,7 @@ interface StormQuestion {
  * 2. A SEV2 storm pages when its repair asks for an approval, or when one of its faults has been left alone for 50 s. An agent
  *    that repairs on proof has 90 s for both, unless the guard has seen a danger.
  * 3. Below SEV1, the page waits while the requests of the faults are gathered, so that it can hold the one request.
+ *    Requests that keep changing do not hold it back once a fault has been left alone for 90 s.
  */
 export function reasonToPageStorm(scope: PagingRuleScope, storm: StormIncident, question: StormQuestion): Reason {
   const { knowledge } = scope;
@@ -45,7 +46,8 @@ export function reasonToPageStorm(scope: PagingRuleScope, storm: StormIncident, 
   const needsPerson = isHighSeverity(storm) && unserved.some((fault) => isLeftAlone(scope, fault, nowMs));
   status.aloneSinceMs = needsPerson ? Math.min(status.aloneSinceMs ?? nowMs, nowMs) : null;
   if (isMutedOrSilenced(knowledge, storm.id, nowMs)) return null;
-  if (asking.length > 0 && !isAsking && storm.severity > 1) return null;
+  const isOverdue = nowMs - (status.aloneSinceMs ?? nowMs) >= harmPagesAfterMs;
+  if (asking.length > 0 && !isAsking && storm.severity > 1 && !isOverdue) return null;
   const ofFaults = unserved.flatMap((fault) => reasons.get(fault) ?? []);
   if (ofFaults.length > 0) return ofFaults.includes('harm') ? 'harm' : ofFaults[0]!;
   const hasDanger = asking.some(({ verdict }) => verdict.dangers !== undefined || verdict.checks.some(isWaveFailure));

@@ -95,12 +95,13 @@ function triesOf({ knowledge, executions }: WaveScope, stormId: IncidentId): Map
 
 /** A plan that was cut short, as by STOP or a restart of the agent, says nothing about the repair. It leaves its place to another. */
 function tryOf(decision: Decision): Try[] {
-  const { id: decisionId, outcome, intendedAtMs } = decision;
-  const times = { decisionId, beganAtMs: Math.min(...intendedAtMs.values()), endedAtMs: outcome?.atMs ?? Infinity };
+  const { id: decisionId, outcome, actions, intendedAtMs } = decision;
+  const beganAtMs = Math.min(...actions.values().map(({ id, atMs }) => intendedAtMs.get(id) ?? atMs));
+  const times = { decisionId, beganAtMs, endedAtMs: outcome?.atMs ?? Infinity };
   if (outcome === null) return [{ ...times, result: 'open' }];
   if (outcome.undone === 'undo-failed' || outcome.experiment === 'worse') return [{ ...times, result: 'harmed' }];
   const ending = endingOf(decision);
-  if (ending === 'interrupted' || outcome.result === 'error') return [];
+  if (ending === 'interrupted' || outcome.result === 'error' || actions.size === 0) return [];
   const isUnmeasured = outcome.result === 'inconclusive' && outcome.hadEffect && outcome.undone === 'not-needed';
   return [{ ...times, result: ending !== 'failed' || isUnmeasured ? 'helped' : 'failed' }];
 }

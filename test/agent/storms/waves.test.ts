@@ -44,13 +44,14 @@ describe('an unattended repair', () => {
     expect(new Set(cluster.answer().run(120).restartedIds).size).toBe(10);
   });
 
-  test('finds its wave again after a restart of the agent', () => {
+  test('finds its wave again after a restart of the agent, and asks once about the exits that it did not see', () => {
     const cluster = untilFirstWave(new StormCluster(16).crash(range(10)))
       .run(6)
       .restart()
       .run(10);
     expect(cluster.actions).toHaveLength(3);
-    expect(cluster.run(180).restartedIds).toEqual(firstReplicas(range(10)));
+    expect(cluster.untilAsked().requests()).toHaveLength(1);
+    expect(cluster.answer().run(100).restartedIds).toEqual(firstReplicas(range(10)));
   });
 
   test('counts as one change, so it fits a small budget and leaves room for another', () => {
