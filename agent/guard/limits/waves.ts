@@ -43,7 +43,9 @@ export function checkWaves({ plan, facts: { wave, severity }, approval }: GuardC
   const why = templated(text, failure.failed, failure.begun, failure.decisionId);
   // Its approver did not know of the failure.
   const isOutdated = approval !== null && approval.requestedAtMs <= failure.atMs;
-  return [failedCheck(name, isOutdated ? 'deny' : 'ask', 'GUARD_WAVE_FAILED', why), ...(pace.ok ? [] : [pace])];
+  // Its own name makes the verdict of a plan that was waiting for its wave count as changed.
+  const stop = failedCheck('waveFailure', isOutdated ? 'deny' : 'ask', 'GUARD_WAVE_FAILED', why);
+  return pace.ok ? [stop] : [stop, pace];
 }
 
 /** A plan that needs an approval asks at once, so that one request holds them all. It waits for its wave afterwards. */

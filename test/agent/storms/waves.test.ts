@@ -163,8 +163,10 @@ describe('a storm that needs a person', () => {
   test('asks again when an approved wave does not help', () => {
     const cluster = untilFirstWave(new StormCluster(16, asking).crash(range(10)).untilAsked().answer());
     for (const id of cluster.restartedIds) cluster.incurable.add(id);
-    expect(cluster.run(200).actions).toHaveLength(3);
+    expect(cluster.run(120).actions).toHaveLength(3);
     expect(cluster.requests()).toHaveLength(1);
+    cluster.incurable.clear();
+    expect(new Set(cluster.answer().run(120).restartedIds).size).toBe(10);
   });
 
   test('keeps its approval while the waves run, but not through a pause', () => {
