@@ -1,5 +1,5 @@
-import { leadFaultOf } from '../../agent/knowledge/storms.ts';
 import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
+import { leadFaultOf } from '../../agent/knowledge/storms.ts';
 import type { IncidentId } from '../../model/entity.ts';
 import type { Language } from '../../model/messages/language.ts';
 import type { AgentApi } from '../../views/agent-api.ts';

@@ -121,9 +121,10 @@ function byTrait(faults: Iterable<FaultTraits>): { trait: SharedTrait; faults: F
   const rankOf = ({ kind }: SharedTrait) => traitOrder.indexOf(kind);
   // Faults of one workload do not depend on it. They may still share a symptom.
   const isReal = ({ trait, faults: alike }: { trait: SharedTrait; faults: FaultTraits[] }) =>
-    trait.kind !== 'dependency' ||
-    alike.some(({ spreads }) => !spreads.some((own) => keyOf(own) === keyOf(trait)));
-  return [...groups.values()].filter(isReal).sort((a, b) => rankOf(a.trait) - rankOf(b.trait) || b.faults.length - a.faults.length);
+    trait.kind !== 'dependency' || alike.some(({ spreads }) => !spreads.some((own) => keyOf(own) === keyOf(trait)));
+  return [...groups.values()]
+    .filter(isReal)
+    .sort((a, b) => rankOf(a.trait) - rankOf(b.trait) || b.faults.length - a.faults.length);
 }
 
 /** A diagnosis may come later than the storm, so what most of its faults have in common by now counts too. */
