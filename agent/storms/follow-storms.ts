@@ -56,7 +56,7 @@ const statesByUrgency: readonly IncidentState[] = [
 ];
 
 function stateOf(knowledge: Knowledge, storm: StormIncident, faults: readonly Incident[]): IncidentState {
-  const states = new Set(faults.map(({ state }) => (state === 'waiting-approval' ? 'planned' : state)));
+  const states = new Set<IncidentState>(faults.map(({ state }) => (state === 'waiting-approval' ? 'planned' : state)));
   const state = statesByUrgency.find((one) => states.has(one)) ?? 'resolved';
   const isAsking = requestsOfStorm(knowledge, storm).some(({ approval }) => approval?.state === 'requested');
   if (state !== 'resolved' && isAsking) return 'waiting-approval';

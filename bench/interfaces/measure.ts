@@ -13,7 +13,7 @@ import { SimulationKernel } from '../../sim/twin/kernel/kernel.ts';
 import { createDaemonUiSource } from '../../tui/api-source.ts';
 import { type Commit, writeHistory } from '../ageing/history.ts';
 import { serveJobs } from '../process-pool.ts';
-import { faultAtMs, stormPolicyText, stormScenarioText } from '../storm-cost/scenario.ts';
+import { stormAtMs, stormPolicyText, stormScenarioText } from '../storms/storms.ts';
 import { type InterfaceCall, interfaceCalls } from './calls.ts';
 
 /** The state of an agent in which every interface is timed. */
@@ -48,8 +48,8 @@ function configure(folder: string, { workloads, isStorm }: Situation) {
     ownLimits: { memory: '64GiB', cpuRatio: 16 },
   });
   writeFileSync(join(folder, 'homeostat.yaml'), text);
-  writeFileSync(join(folder, 'scenario.yaml'), stormScenarioText(workloads, isStorm ? 'crashes' : 'calm'));
-  writeFileSync(join(folder, 'policy.yaml'), stormPolicyText);
+  writeFileSync(join(folder, 'scenario.yaml'), stormScenarioText({ workloads, kind: isStorm ? 'crashes' : 'calm' }));
+  writeFileSync(join(folder, 'policy.yaml'), stormPolicyText());
   const parsed = parseConfig(text, join(folder, 'homeostat.yaml'), { kinds: integrations });
   const loaded = parsed.ok ? loadAgentFiles(parsed.config) : parsed;
   if (!parsed.ok || !loaded.ok) throw new Error(JSON.stringify(loaded));
@@ -83,7 +83,7 @@ async function measureInterfaces(situation: Situation): Promise<CallCost[]> {
   await using opened = new AsyncDisposableStack();
   const folder = opened.use(mkdtempDisposableSync(join(tmpdir(), 'homeostat-interfaces-'))).path;
   const [endMs, { history, rounds }] = [Date.now(), situation];
-  const kernel = new SimulationKernel(endMs - faultAtMs - stormAgeMs);
+  const kernel = new SimulationKernel(endMs - stormAtMs - stormAgeMs);
   if (history) writeHistory(folder, history.day, history.days, kernel.nowMs());
   const time = { clock: kernel, timer: kernel };
   const daemon = await startDaemon({

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { type BenchRow, goalRow, rowOfPairs } from '../pair.ts';
 import { ProcessPool } from '../process-pool.ts';
+import { stormKinds } from '../storms/storms.ts';
 import type { StormCost, StormJob } from './play.ts';
-import { stormKinds } from './scenario.ts';
 
 /** For ten times the workloads and ten times the faults. */
 const growthMax = 12;

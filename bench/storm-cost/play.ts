@@ -1,11 +1,9 @@
-import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import type { Timer } from '../../agent/ports.ts';
-import { attachAgentToSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
-import { loadPlaybooks } from '../../daemon/agent-files.ts';
-import { parseScenario, type Scenario } from '../../sim/scenario.ts';
-import { createSimWorld, type SimWorld } from '../../sim/world.ts';
+import { attachAgentToSimulation } from '../../chaos/run.ts';
+import type { SimWorld } from '../../sim/world.ts';
 import { serveJobs } from '../process-pool.ts';
-import { faultAtMs, type StormKind, stormPolicyText, stormScenarioText } from './scenario.ts';
+import { loadStorm } from '../storms/storm-run.ts';
+import { type StormKind, stormAtMs } from '../storms/storms.ts';
 
 export interface StormJob {
   readonly name: StormKind;
@@ -23,17 +21,6 @@ export interface StormCost {
 
 const watchMs = 150_000;
 const memorySamples = 3;
-
-function loadStorm(workloads: number, kind: StormKind): { scenario: Scenario; files: SimulatedAgentOptions } {
-  const parsed = parseScenario(stormScenarioText(workloads, kind), 'storm.yaml');
-  const [policy, playbooks] = [parsePolicy(stormPolicyText, 'policy.yaml'), loadPlaybooks([])];
-  if (!parsed.ok || !policy.ok || !playbooks.ok)
-    throw new Error(JSON.stringify([parsed, policy, playbooks].find(({ ok }) => !ok)));
-  return {
-    scenario: parsed.scenario,
-    files: { policy: policy.policy, playbooks: playbooks.playbooks, someoneCanAnswer: true },
-  };
-}
 
 /** Needs `--expose-gc`. */
 function retainedMib(): number {
@@ -57,19 +44,18 @@ function meteredTimer(world: SimWorld, report: (cpuS: number) => void): Timer {
 
 /** Plays one storm in virtual time. All of the agent's work runs on its timer, which sets it apart from the simulator's. */
 function playStorm({ name: kind, workloads }: StormJob): StormCost {
-  const { scenario, files } = loadStorm(workloads, kind);
-  const world = createSimWorld({ scenario, seed: 1 });
+  const { world, files } = loadStorm({ kind, workloads });
   const aloneMib = retainedMib();
   const stepsS: number[] = [];
   attachAgentToSimulation(world, {
     ...files,
     timer: meteredTimer(world, (cpuS) => stepsS.push(cpuS)),
   });
-  world.runUntilMs(world.startMs + faultAtMs - 1);
+  world.runUntilMs(world.startMs + stormAtMs - 1);
   stepsS.length = 0;
   let peakMib = 0;
   for (let sample = 1; sample <= memorySamples; sample++) {
-    world.runUntilMs(world.startMs + faultAtMs + (watchMs * sample ** 2) / memorySamples ** 2);
+    world.runUntilMs(world.startMs + stormAtMs + (watchMs * sample ** 2) / memorySamples ** 2);
     peakMib = Math.max(peakMib, retainedMib());
   }
   return {

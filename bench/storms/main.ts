@@ -23,7 +23,7 @@ function stormRows(kind: StormKind, workloads: number, preset: string): BenchRow
   run.shell.stop();
   const row = (what: string, unit: string, figure: number, goal: number) =>
     goalRow(`${kind}, ${workloads} workloads, ${preset}: ${what}`, unit, figure, goal, 1);
-  const faults = run.incidents().flatMap((one) => one.storm?.faults ?? [one]);
+  const faults = run.incidents().flatMap<{ readonly state: string }>((one) => one.storm?.faults ?? [one]);
   return [
     row('incidents', 'count', run.incidents().filter(({ resolution }) => resolution !== 'merged').length, 1),
     row('pages', 'count', run.pages.length, 1),

@@ -2,21 +2,34 @@ import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
 import type { NotificationMessage } from '../../agent/ports.ts';
 import type { AgentShell } from '../../agent/shell.ts';
-import { attachAgentToSimulation } from '../../chaos/run.ts';
+import { attachAgentToSimulation, type SimulatedAgentOptions } from '../../chaos/run.ts';
 import { loadPlaybooks } from '../../daemon/agent-files.ts';
 import type { AgentCommand, CommandResult } from '../../model/command.ts';
 import { parseScenario } from '../../sim/scenario.ts';
 import { createSimWorld, type SimWorld } from '../../sim/world.ts';
 import { type ApprovalView, approvalsView } from '../../views/approvals.ts';
 import { type IncidentSummary, incidentsView } from '../../views/incident.ts';
-import { type StormSettings, stormScenarioText } from './storms.ts';
+import { operatorId, type StormSettings, stormPolicyText, stormScenarioText } from './storms.ts';
 
 interface StormRunSettings extends StormSettings {
   /** Keys of the policy file, which extends `autonomous@2` unless they say otherwise. */
   readonly policy?: Readonly<Record<string, unknown>>;
 }
 
-const operator = { id: 'token:local', via: 'cli' } as const;
+const operator = { id: operatorId, via: 'cli' } as const;
+
+/** The simulated cluster, and the files of an agent for it. */
+export function loadStorm(settings: StormRunSettings): { world: SimWorld; files: SimulatedAgentOptions } {
+  const policy = parsePolicy(stormPolicyText(settings.policy), 'policy.yaml');
+  const scenario = parseScenario(stormScenarioText(settings), 'storm.yaml');
+  const playbooks = loadPlaybooks([]);
+  if (!policy.ok || !scenario.ok || !playbooks.ok)
+    throw new Error(JSON.stringify([policy, scenario, playbooks].filter(({ ok }) => !ok)));
+  return {
+    world: createSimWorld({ scenario: scenario.scenario, seed: 1 }),
+    files: { policy: policy.policy, playbooks: playbooks.playbooks, someoneCanAnswer: true },
+  };
+}
 
 /** The real agent in a simulated storm, in virtual time, as its operator and its receiver of pages see it. */
 export class StormRun {
@@ -26,18 +39,10 @@ export class StormRun {
   #commands = 0;
 
   constructor(settings: StormRunSettings) {
-    const people = { oncall: { users: [operator.id], role: 'admin' } };
-    const file = { version: 1, name: 'storm', extends: 'autonomous@2', timezone: 'UTC', people, ...settings.policy };
-    const policy = parsePolicy(JSON.stringify(file), 'policy.yaml');
-    const scenario = parseScenario(stormScenarioText(settings), 'storm.yaml');
-    const playbooks = loadPlaybooks([]);
-    if (!policy.ok || !scenario.ok || !playbooks.ok)
-      throw new Error(JSON.stringify([policy, scenario, playbooks].filter(({ ok }) => !ok)));
-    this.world = createSimWorld({ scenario: scenario.scenario, seed: 1 });
-    this.shell = attachAgentToSimulation(this.world, {
-      policy: policy.policy,
-      playbooks: playbooks.playbooks,
-      someoneCanAnswer: true,
+    const { world, files } = loadStorm(settings);
+    this.world = world;
+    this.shell = attachAgentToSimulation(world, {
+      ...files,
       notifiers: [{ name: 'receiver', notify: (note, done) => done(this.messages.push(note) > 0, 'received') }],
     });
   }

@@ -20,10 +20,19 @@ export type StormKind = keyof typeof faultsOf;
 export const stormKinds = Object.keys(faultsOf) as StormKind[];
 
 export interface StormSettings {
-  readonly kind: StormKind;
+  /** `calm` is the same cluster without a fault. */
+  readonly kind: StormKind | 'calm';
   readonly workloads: number;
   /** How many applications, of four workloads each, it hits. By default a tenth of the number of workloads. */
   readonly hit?: number;
+}
+
+export const operatorId = 'token:local';
+
+/** A policy file that extends `autonomous@2`, unless these keys say otherwise. */
+export function stormPolicyText(keys: Readonly<Record<string, unknown>> = {}): string {
+  const people = { oncall: { users: [operatorId], role: 'admin' } };
+  return JSON.stringify({ version: 1, name: 'storm', extends: 'autonomous@2', timezone: 'UTC', people, ...keys });
 }
 
 /** A scenario file with ten instances for every four workloads, on one node for every ten workloads or more. */
@@ -37,6 +46,6 @@ export function stormScenarioText({ kind, workloads, hit = Math.ceil(workloads /
     if (kind === 'shared-database' && workload.id === 'app0-db') workload.concurrency = 20 * hit;
   }
   scenario.cluster.nodes = scenario.cluster.nodes.slice(0, Math.max(hit, workloads / 10));
-  const faults = faultsOf[kind](hit).map((fault) => ({ at: `${stormAtMs}ms`, ...fault }));
+  const faults = (kind === 'calm' ? [] : faultsOf[kind](hit)).map((fault) => ({ at: `${stormAtMs}ms`, ...fault }));
   return JSON.stringify({ ...scenario, duration: '4h', faults });
 }

@@ -115,8 +115,8 @@ export function incidentDetailScreen(props: WebScreenProps): Html | null {
   const quoted = (props.newLogLines ?? []).map((line) => html`<code>${newLogLineText(line)}</code>`);
   const others = optionsOf(knowledge, incident.id).filter(({ decisionId }) => decisionId === null);
   const evidence = (all: readonly { text: string }[] = []) => listHtml(all.map(({ text }) => text));
-  const ofStorm = stormSections(stormView(knowledge, incident)).map(({ title, lines }) =>
-    sectionHtml(title, listHtml(lines)),
+  const ofStorm = stormSections(stormView(knowledge, incident)).flatMap(
+    ({ title, lines }) => sectionHtml(title, listHtml(lines)) ?? [],
   );
   return html`${lead}${ofStorm}${isOpen ? null : keepSection(props, incident)}<div class="${isOpen ? '' : 'report'}">${sectionHtml(t`Other options`, listHtml(others.map(optionText)))}${suspectChangesSection(props, incident.id)}${report}<p class="pager"><a href="${entityHref(entityKey(entity))}">${t`Charts, logs and changes of ${entity.id}`}</a> ${briefLinkHtml(incident.id)}</p>
 ${sectionHtml(t`New log lines`, listHtml(quoted))}${sectionHtml(t`Abnormal series`, listHtml((props.abnormalSeries ?? []).map(abnormalSeriesText)))}${sectionHtml(t`Evidence for this cause`, evidence(cause?.evidenceFor))}${sectionHtml(t`Evidence against it`, evidence(cause?.evidenceAgainst))}${sectionHtml(t`Suspects, none of them confirmed`, listHtml(suspects.map(suspectText)))}

@@ -114,6 +114,22 @@ describe('a storm that needs a person', () => {
     expect(cluster.agent.knowledge.decisions.get(request!.id)!.outcome?.result).toBe('succeeded');
   });
 
+  test('holds its page for a request that never settles, but for no more than 90 s', () => {
+    const cluster = new StormCluster(16, asking).crash(range(8));
+    const parts = () => [...cluster.agent.knowledge.decisions.values()].filter(({ approval }) => approval !== null);
+    const keepAsking = (seconds: number) =>
+      cluster.run(seconds, () => {
+        for (const part of parts()) part.approval = { ...part.approval!, requestedAtMs: cluster.nowMs };
+        return false;
+      });
+    cluster.run(30, () => parts().length > 0 && cluster.incidents().length === 1);
+    expect(cluster.incidents()).toMatchObject([{ severity: 2 }]);
+    expect(keepAsking(76).pageCount).toBe(0);
+    expect(keepAsking(16).pageCount).toBe(1);
+    expect(cluster.requests()).toEqual([]);
+    expect(keepAsking(60).pageCount).toBe(1);
+  });
+
   test('has its approval cover no fault that came after the card', () => {
     const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
     const [request] = cluster.requests();
