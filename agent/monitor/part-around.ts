@@ -57,18 +57,22 @@ function withAll(seeds: Iterable<EntityRef>, nextOf: (entity: EntityRef) => read
   return [...reached.values()];
 }
 
+/** All that depends on some entities, directly or not, and all that this needs. The other users of a dependency are left out. */
+export function entitiesAround(topology: Topology, entities: readonly EntityRef[]): EntityRef[] {
+  const disturbed = withAll(entities, (one) => disturbedBy(topology, one));
+  return withAll(disturbed, (one) => neededBy(topology, one));
+}
+
 const localKinds: readonly EntityRef['kind'][] = ['instance', 'workload', 'node', 'queue', 'job', 'replica-group'];
 
 /**
- * The part of a cluster in which a change to some entities can show: all that depends on them, directly or not, and all that
- * this needs. The other users of a dependency are left out. Its cost follows the size of the part.
+ * The part of a cluster in which a change to some entities can show. Its cost follows the size of the part.
  * @returns the whole inventory if an entity is wider than a node
  */
 export function partAround(topology: Topology, entities: readonly EntityRef[]): Inventory {
   const { inventory } = topology;
   if (!entities.every(({ kind }) => localKinds.includes(kind))) return inventory;
-  const disturbed = withAll(entities, (one) => disturbedBy(topology, one));
-  const all = withAll(disturbed, (one) => neededBy(topology, one));
+  const all = entitiesAround(topology, entities);
   const listed = <Item>(kind: EntityRef['kind'], byId: ReadonlyMap<string, Item>): Item[] =>
     all
       .flatMap((one) => (one.kind === kind ? one.id : []))

@@ -1,12 +1,11 @@
-import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { servicesBehind } from '../services/service-graph.ts';
 import { failingLastsMs } from '../services/symptoms.ts';
 import { slisServedBy } from '../slis/application-state.ts';
-import { hasLossLasted, isMostWorkLost, isWorkLost, slisBeside } from '../slis/bad-work.ts';
-import { mayReadAsLost, readSli, type SliReading } from '../slis/read-sli.ts';
+import { hasLossLasted, isMostWorkLost, isWorkLost, slisInReach } from '../slis/bad-work.ts';
+import { readSli, type SliReading } from '../slis/read-sli.ts';
 import { onsetMsOf, sameFaultMs } from './timing.ts';
 
 /** The workloads that these signals are about, including those whose faults a condition explains. */
@@ -17,11 +16,6 @@ export const workloadsOf = ({ topology }: ServiceScope, signals: readonly Signal
       .flatMap((entity) => servicesBehind(topology, entity)),
   ),
 ];
-
-/** Found once in a step, so that each of many incidents need not read every SLI of its application. */
-const doubtfulSlisOf = memoizeWeak((scope: ServiceScope) =>
-  scope.monitor.work.list().filter((sli) => !isPushedSli(sli) && mayReadAsLost(scope, sli)),
-);
 
 /**
  * The SLIs whose work is lost through an incident: in its applications, those that it serves, and those that went bad
@@ -48,7 +42,8 @@ export function workLostThrough(scope: ServiceScope, signals: readonly Signal[])
     reason === 'idle' &&
     failures.some((failure) => Math.abs(failure.sinceMs - sinceMs) <= sameFaultMs) &&
     readSli({ ...scope, nowMs: sinceMs }, sli).state === 'good';
-  return slisBeside(scope, ids, doubtfulSlisOf(scope))
+  return slisInReach(scope, ids)
+    .filter((sli) => !isPushedSli(sli))
     .map((sli) => readSli(scope, sli, { onsetMs }))
     .map((reading) => (hasStoppedWith(reading) ? ({ ...reading, state: 'bad', reason: 'stalled' } as const) : reading))
     .filter(isWorkLost)

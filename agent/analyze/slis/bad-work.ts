@@ -1,24 +1,54 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { describeFailingRoute, failingRouteTitle } from '../../../model/messages/failing-route.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { describeWork } from '../../../model/messages/work-counts.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, templated } from '../../../model/statement.ts';
 import { badRatioOf, countsOwnWork, probeNameOf, type Sli, sumWork } from '../../../model/telemetry/sli.ts';
+import { entitiesAround } from '../../monitor/part-around.ts';
 import { applicationOf } from '../../monitor/slis/applications.ts';
-import { slisOfWorkload } from '../../monitor/slis/sli-index.ts';
+import { inListOrder, slisNear, slisOfApplication, slisOfWorkload } from '../../monitor/slis/sli-index.ts';
 import type { WorkPeriod } from '../../monitor/slis/work-history.ts';
 import type { ServiceScope } from '../services/readings.ts';
+import { workloadRef } from '../services/service-graph.ts';
 import { hasLasted } from '../services/symptoms.ts';
 import { isWorkSucceeding, readSli, type SliReading, workStepsOf } from './read-sli.ts';
 
 /** The SLIs of the applications that these workloads belong to. Not every path of work is known. */
-export function slisBeside(
-  { monitor }: Pick<ServiceScope, 'monitor'>,
-  workloadIds: readonly string[],
-  among = monitor.work.list(),
-): Sli[] {
+export function slisBeside({ monitor }: Pick<ServiceScope, 'monitor'>, workloadIds: readonly string[]): Sli[] {
   const applications = new Set(workloadIds.map((id) => applicationOf(monitor, id)));
-  return among.filter(({ application }) => applications.has(application));
+  return inListOrder(
+    monitor.work,
+    [...applications].flatMap((name) => slisOfApplication(monitor.work, name)),
+  );
+}
+
+/** A larger application is mostly a whole cluster in which nobody has named any, so belonging to it implies no path of work. */
+export const wholeApplicationWorkloadsMax = 100;
+
+const measuredWorkloadsOf = memoizeWeak((slis: readonly Sli[]) => new Set(slis.map((sli) => sli.workloadId)).size);
+
+/**
+ * The SLIs in which a fault of these workloads, or a change to them, is looked for. They are those of their applications, but
+ * of a large one only those that known paths of work connect to the workloads.
+ * @param neighbourIds workloads that count as connected too
+ */
+export function slisInReach(
+  { monitor, topology }: ServiceScope,
+  workloadIds: readonly string[],
+  neighbourIds: readonly string[] = [],
+): Sli[] {
+  const { work } = monitor;
+  const byApplication = Map.groupBy(workloadIds, (id) => applicationOf(monitor, id));
+  const slis = [...byApplication].flatMap(([name, ids]) => {
+    const all = slisOfApplication(work, name);
+    if (measuredWorkloadsOf(all) <= wholeApplicationWorkloadsMax) return all;
+    const connected = entitiesAround(topology, ids.map(workloadRef)).flatMap(({ kind, id }) =>
+      kind === 'workload' ? id : [],
+    );
+    return slisNear(work, [...connected, ...neighbourIds]).filter(({ application }) => application === name);
+  });
+  return inListOrder(work, slis);
 }
 
 /** A command probe is not among them, because it is only sent from its workload. */

@@ -123,23 +123,6 @@ function verdictOf(evidence: Evidence): Verdict {
   return lost ?? late(evidence) ?? goodOrUnknown(evidence);
 }
 
-/**
- * False if no query without `sinceMs` can read an SLI as failing, stalled or idle: its work would pass even if none had ever
- * failed, and if its fastest step were the usual pace.
- */
-export function mayReadAsLost(scope: ServiceScope, sli: Sli): boolean {
-  if (sli.isCommand || sli.route) return true;
-  const strictest = { badRatio: 0, perMs: 0, goodPerMs: 0, pauseMs: 0 };
-  const evidence = evidenceOf(scope, sli, { usual: strictest });
-  const { all, isStale } = evidence;
-  if (isStale || stalledLog(evidence) !== null || fails(sumWork(windowOf(sli, all)), strictest)) return true;
-  const gapsMs = all.map(({ fromMs, toMs }, index) => toMs - (all[index - 1]?.toMs ?? fromMs));
-  const peakPerMs = Math.max(
-    ...all.map((step, index) => totalWork(step) / Math.min(gapsMs[index]!, step.toMs - step.fromMs)),
-  );
-  return !(totalWork(all.at(-1)!) > stall.ratio * peakPerMs * gapsMs.at(-1)!);
-}
-
 /** Whether work ends well again. A backlog outlasts its cause, so work that is catching up counts. */
 export const isWorkSucceeding = ({ state, reason }: Verdict): boolean => state === 'good' || reason === 'catching-up';
 

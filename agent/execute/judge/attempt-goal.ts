@@ -13,7 +13,7 @@ import { servicesBehind, withAllCallees, withAllCallers } from '../../analyze/se
 import { showsFault } from '../../analyze/signals/meaning.ts';
 import { isTextSignal } from '../../analyze/signals/trust.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
-import { slisBeside } from '../../analyze/slis/bad-work.ts';
+import { slisInReach } from '../../analyze/slis/bad-work.ts';
 import { readSli, type SliReading } from '../../analyze/slis/read-sli.ts';
 import { changesRevertedBy } from '../../guard/limits/reverts.ts';
 import { externalCauses } from '../../knowledge/relapse.ts';
@@ -150,7 +150,7 @@ function faultBefore(
   const ids = unique([...changedIds, ...signals.flatMap(({ entity }) => servicesBehind(topology, entity))]);
   const readings = context
     ? [
-        ...[...new Set([...slisBeside(context, ids), ...slisJudging(context, ids)])].map((sli) =>
+        ...[...new Set([...slisInReach(context, ids, rivalIds), ...slisJudging(context, ids)])].map((sli) =>
           readSli(context, sli, { onsetMs }),
         ),
         ...workLostThrough(context, raised),

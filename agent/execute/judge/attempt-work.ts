@@ -3,7 +3,7 @@ import type { HealthScope } from '../../analyze/health/scope.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { withAllCallees } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
-import { failedStepsOf, isStillFailing, isWorkLost, slisBeside } from '../../analyze/slis/bad-work.ts';
+import { failedStepsOf, isStillFailing, isWorkLost, slisInReach } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
 import {
   isWorkSucceeding,
@@ -108,7 +108,7 @@ export function readAttemptWork(
   const served = [...counted, ...averages];
   const calleeIds = [...withAllCallees(scope.topology, changedIds)].filter((id) => !changedIds.includes(id));
   const then = { ...scope, nowMs: fixedAtMs };
-  const slis = [...new Set([...served, ...slisBeside(scope, changedIds)])].map((sli) => {
+  const slis = [...new Set([...served, ...slisInReach(scope, changedIds, rivalIds)])].map((sli) => {
     // Read anew each time, because the counts of the last seconds before the plan arrive after it.
     const before = goal.badSlis.get(sli.id) ?? readSli(then, sli, { onsetMs });
     const recovered = readSinceFailuresEnded(then, before) ?? readSinceStallEnded(then, before);

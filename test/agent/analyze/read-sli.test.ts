@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { vitalsAt, vitalsBefore } from '../../../agent/analyze/services/readings.ts';
 import { applicationStateOf, slisJudging, slisServedBy } from '../../../agent/analyze/slis/application-state.ts';
-import { mayReadAsLost, readSli } from '../../../agent/analyze/slis/read-sli.ts';
+import { readSli } from '../../../agent/analyze/slis/read-sli.ts';
 import { readAttemptWork } from '../../../agent/execute/judge/attempt-work.ts';
 import { ingestObservations } from '../../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../../agent/monitor/monitor.ts';
@@ -218,16 +218,4 @@ test('a backlog that shrinks after a change is not catching up while nothing sho
 
 test('an SLI that has never counted anything judges no change', () => {
   expect(slisJudging(scopeOf({ gateway: [calm], worker: [[20, 0]] }), ['worker'])).toEqual([sliOf('gateway')]);
-});
-
-test('an SLI that some onset reads as lost or idle is never ruled out in advance, and steady work is', () => {
-  const endings: Phase[] = [[4, 30], [4, 8], [4, 7], [4, 0], [4], [4, 29, 1], [4, 27, 3], [1, 0], [2, 300]];
-  for (const first of endings)
-    for (const last of endings) {
-      const scope = scopeOf({ worker: [calm, first, last] }, { depths: [5, 9, 20, 40, 60, 80, 90, 99] });
-      const reasons = [10, 20, 24, 28].map((scrape) => readSli(scope, sliOf('worker'), { onsetMs: at(scrape) }).reason);
-      if (reasons.some((reason) => reason === 'failing' || reason === 'stalled' || reason === 'idle'))
-        expect(mayReadAsLost(scope, sliOf('worker')), JSON.stringify([first, last])).toBe(true);
-    }
-  expect(mayReadAsLost(scopeOf({ worker: [calm, [4, 29, 1]] }), sliOf('worker'))).toBe(false);
 });
