@@ -14,6 +14,8 @@ const paceMs = 100;
  * Maximum simulated time per advance, in ms, so that catching up after a machine suspend does not block the process.
  */
 const catchUpMsMax = 5_000;
+/** The simulation shares the agent's thread. It advances in slices of this many ms, and gives way once it has run for a whole pace. */
+const sliceMs = 10;
 /** A longer lag is a clock step, and is skipped. */
 const behindMsMax = 600_000;
 
@@ -50,8 +52,11 @@ export function startLiveSimulator({ actions, scenario, seed, clock, timer }: Li
   const turn = () => {
     const behindMs = clock.nowMs() - aheadMs - world.clock.nowMs();
     if (behindMs < -catchUpMsMax || behindMs > behindMsMax) aheadMs += behindMs;
-    world.runUntilMs(Math.min(clock.nowMs() - aheadMs, world.clock.nowMs() + catchUpMsMax));
-    cancel = timer.setAt(clock.nowMs() + paceMs, turn);
+    const beganAtMs = clock.nowMs();
+    const untilMs = Math.min(beganAtMs - aheadMs, world.clock.nowMs() + catchUpMsMax);
+    do world.runUntilMs(Math.min(untilMs, world.clock.nowMs() + sliceMs));
+    while (world.clock.nowMs() < untilMs && clock.nowMs() - beganAtMs < paceMs);
+    cancel = timer.setAt(clock.nowMs() + (world.clock.nowMs() < untilMs ? 1 : paceMs), turn);
   };
   turn();
   return {
