@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { slisInReach, wholeApplicationWorkloadsMax } from '../../agent/analyze/slis/bad-work.ts';
 import { takeClusterSnapshot, wholeClusterInstancesMax } from '../../agent/monitor/cluster-snapshot.ts';
 import { ingestObservations } from '../../agent/monitor/ingest.ts';
 import { createMonitor } from '../../agent/monitor/monitor.ts';
+import { topologyOf } from '../../agent/monitor/topology.ts';
 import { rehearsalDivergenceOf } from '../../agent/plan/rehearsal/divergence.ts';
 import { attachAgentToSimulation } from '../../chaos/run.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
@@ -115,4 +117,19 @@ test('responses share a step in a large cluster only, and a command never waits'
   };
   expect(play({})).toEqual({ stepsOfResponses: 10, isAnswered: true });
   expect(play(clusterOf(550))).toEqual({ stepsOfResponses: 1, isAnswered: true });
+});
+
+test('work is looked for in a whole application, but in a large one only along known paths and among named neighbours', () => {
+  const workloadIdsInReach = (applications: number) => {
+    const [monitor, part] = [createMonitor({ clusterId: 'test' }), clusterOf(applications)];
+    ingestObservations(monitor, noonMs, [{ kind: 'inventory', source: 'test', observedAtMs: noonMs, part }]);
+    const sli = { name: 'work', source: 'metric', unit: 'jobs', application: 'test', isTrusted: true } as const;
+    for (const { id } of part.workloads!)
+      monitor.work.add({ ...sli, id, workloadId: id }, { fromMs: noonMs - 15_000, toMs: noonMs, good: 9, bad: 0 });
+    const scope = { monitor, topology: topologyOf(monitor.inventory!), nowMs: noonMs };
+    return slisInReach(scope, ['app7-worker'], ['app9-api']).map(({ workloadId }) => workloadId);
+  };
+  const applications = wholeApplicationWorkloadsMax / 2;
+  expect(workloadIdsInReach(applications - 1)).toHaveLength(wholeApplicationWorkloadsMax - 1);
+  expect(workloadIdsInReach(applications)).toEqual(['db', 'app7-api', 'app7-worker', 'app9-api']);
 });

@@ -220,19 +220,17 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
   const awaitsLevel = ({ incident, signals }: TrackedIncident) =>
     incident.pendingRecovery !== undefined && signals.values().every(isAnomalySignal);
   const intrusion = group.lead?.security?.intrusion;
-  const alike = [...registry.cases.values()].filter(
-    ({ signals }) => signals.values().map(intrusionIdOf).next().value === intrusion,
-  );
-  if (intrusion !== undefined) return alike;
+  const isAlike = ({ signals }: TrackedIncident) => signals.values().map(intrusionIdOf).next().value === intrusion;
+  const open = [...registry.cases.values()];
+  if (intrusion !== undefined) return open.filter(isAlike);
   // A blind spot that spreads must not take over the incident of a fault within it.
   const isWideBlindSpot = group.anchor.kind !== 'instance' && isOnlyLostTelemetry(group.signals);
   const isFaultWithin = ({ incident, signals }: TrackedIncident) =>
     isWideBlindSpot && incident.entity.kind === 'instance' && !isOnlyLostTelemetry(signals.values());
-  return alike.filter(
+  const mayHold = (one: TrackedIncident) =>
+    isAlike(one) && !isFaultWithin(one) && !hasOtherResource(one, group) && isOfSameTier(one.incident, group);
+  return open.filter(
     (one) =>
-      !isFaultWithin(one) &&
-      !hasOtherResource(one, group) &&
-      isOfSameTier(one.incident, group) &&
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||
         (!isApart &&
@@ -240,7 +238,8 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
           !isSourceStaleIncident(one) &&
           !awaitsLevel(one) &&
           !hasOtherAlerts(one, group) &&
-          !isLossIncident(one))),
+          !isLossIncident(one))) &&
+      mayHold(one),
   );
 }
 

@@ -1,6 +1,7 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import { entityKey } from '../../../model/entity.ts';
-import { onlyRuntimeManaged, type ReplicaGroup } from '../../../model/inventory.ts';
+import { type Instance, onlyRuntimeManaged, type ReplicaGroup } from '../../../model/inventory.ts';
 import { isPageOnlyPlan, type Plan } from '../../../model/plan.ts';
 import { statement } from '../../../model/statement.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
@@ -109,19 +110,25 @@ export function checkInventoryCollapse(context: GuardContext): GuardCheck {
  */
 const stormWorkloadsMin = 2;
 
+/**
+ * Only the instances that an orchestrator manages count. A member reported by a data engine may duplicate one of them
+ * and so lower the unhealthy ratio.
+ */
+const countedIdsOf = memoizeWeak((instances: readonly Instance[]) => {
+  const listed = onlyRuntimeManaged(instances);
+  return new Set((listed.length > 0 ? listed : instances).map(({ id }) => id));
+});
+
 /** Restricts actions while too many instances are unhealthy at once; paging still passes. */
 export function checkFailureStorm(context: GuardContext): GuardCheck {
   const { facts, policy } = context;
   const { unhealthyOver, atLeast, effect } = policy.limits.storm;
   const index = indexInventory(facts.inventory);
   const waiting = waitingForTarget(context);
-  // Count only the instances that an orchestrator manages. A member reported by a data engine may duplicate one of them
-  // and so lower the unhealthy ratio.
-  const listed = onlyRuntimeManaged(facts.inventory.instances);
-  const counted = listed.length > 0 ? listed : facts.inventory.instances;
-  const unhealthy = counted.map(({ id }) => id).filter((id) => facts.unhealthyInstances.has(id) && !waiting.has(id));
+  const counted = countedIdsOf(facts.inventory.instances);
+  const unhealthy = [...facts.unhealthyInstances].filter((id) => counted.has(id) && !waiting.has(id));
   const workloads = new Set(unhealthy.map((id) => index.instances.get(id)!.workloadId)).size;
-  const ratio = unhealthy.length / Math.max(1, counted.length);
+  const ratio = unhealthy.length / Math.max(1, counted.size);
   const limits = { overRatio: unhealthyOver, atLeast, workloadsMin: stormWorkloadsMin };
   const numbers = statement('storm-measured', { unhealthy: unhealthy.length, ratio, workloads, ...limits });
   const isStorm = ratio > unhealthyOver && unhealthy.length >= atLeast && workloads >= stormWorkloadsMin;
@@ -163,13 +170,14 @@ function waitingForTarget({ targets: [target, ...others], facts }: GuardContext)
   if (topology.instances.get(id)?.ready !== false) return new Set();
   const lacksTarget = ({ members }: ReplicaGroup) =>
     members.some((member) => member.instanceId === id && !isInSyncMember(member, topology.instances));
-  const waiting = facts.inventory.instances.filter(
-    (one) =>
-      facts.unhealthyInstances.has(one.id) &&
-      one.state === 'running' &&
-      one.ready === true &&
-      replicaGroupsNeededBy(topology, one.workloadId).some(lacksTarget),
-  );
+  const waiting = [...facts.unhealthyInstances]
+    .flatMap((one) => topology.instances.get(one) ?? [])
+    .filter(
+      (one) =>
+        one.state === 'running' &&
+        one.ready === true &&
+        replicaGroupsNeededBy(topology, one.workloadId).some(lacksTarget),
+    );
   return new Set(waiting.map((one) => one.id));
 }
 

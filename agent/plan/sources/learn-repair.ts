@@ -38,6 +38,26 @@ function sizeOf(facts: PlaybookConditionFacts, topology: Topology, { id, desired
   return { scale: desired, cpu: limitOf(facts, id, 'cpu'), memory: limitOf(facts, id, 'memory'), version, wasRunning };
 }
 
+/** The workloads that have an edge to a fault, directly or not, or share a volume with it. */
+function relatedTo({ analysis }: AgentStateForPlanner, topology: Topology, hurtIds: readonly string[]) {
+  const graph = analysis.context?.topology ?? topology;
+  const sharers = hurtIds.flatMap((id) => volumeSharersOf(topology, id));
+  return withAllCallees(graph, [...withAllCallers(graph, hurtIds), ...sharers]);
+}
+
+/** Those of a fault's namespaces. So much changes in a storm that only a related workload can be credited with a repair. */
+function workloadsToWatch(
+  agent: AgentStateForPlanner,
+  { stormId }: Incident,
+  topology: Topology,
+  hurtIds: readonly string[],
+): Workload[] {
+  if (stormId !== undefined)
+    return [...relatedTo(agent, topology, hurtIds)].flatMap((id) => topology.workloads.get(id) ?? []);
+  const namespaces = new Set(hurtIds.map(namespaceOf));
+  return topology.inventory.workloads.filter(({ id }) => namespaces.has(namespaceOf(id)));
+}
+
 /** Notes an open incident's symptoms, and how its namespaces looked before anybody intervened. */
 export function watchForRepair(
   agent: AgentStateForPlanner,
@@ -52,8 +72,7 @@ export function watchForRepair(
   const hurtIds = [...fault.symptoms, ...(cause ? [cause] : [])].flatMap((found) => workloadsBehind(fault, found));
   if (hurtIds.length === 0 || (cause && ['node', 'zone'].includes(cause.entity.kind))) return;
   if (planning.watch === null) {
-    const namespaces = new Set(hurtIds.map(namespaceOf));
-    const near = topology.inventory.workloads.filter(({ id }) => namespaces.has(namespaceOf(id)));
+    const near = workloadsToWatch(agent, incident, topology, hurtIds);
     const before = new Map(near.map((workload) => [workload.id, sizeOf(facts, topology, workload)]));
     planning.watch = {
       sinceMs: nowMs,
@@ -179,14 +198,15 @@ function moveByHandOf(
     ({ plan, actions, outcome }) =>
       actions.size > 0 && !isPageOnlyPlan(plan) && (outcome?.atMs ?? nowMs) >= watch.sinceMs,
   );
-  const graph = analysis.context?.topology ?? topology;
-  const sharers = [...watch.hurtIds].flatMap((id) => volumeSharersOf(topology, id));
-  const related = withAllCallees(graph, [...withAllCallers(graph, [...watch.hurtIds]), ...sharers]);
+  const related = relatedTo(agent, topology, [...watch.hurtIds]);
   const all = interventionsOf({ agent, watch, facts, topology, acted }).filter(({ atMs }) => atMs > watch.sinceMs);
   const timely = all
     .filter(({ atMs }) => isResponseTo(incident, atMs))
     .filter(({ atMs }) => watch.hurtAtMs - atMs < aftermathMs && atMs <= watch.hurtAtMs + 2 * watchEveryMs);
-  const isAlone = all.length === 1 && !acted.some(({ plan, outcome }) => plan.incidentId === incident.id && !outcome);
+  const isAlone =
+    incident.stormId === undefined &&
+    all.length === 1 &&
+    !acted.some(({ plan, outcome }) => plan.incidentId === incident.id && !outcome);
   const [last, ...others] = timely.filter(
     ({ atMs, workloadIds }) =>
       workloadIds.some((id) => related.has(id)) || (isAlone && watch.hurtAtMs - atMs < settlesMs),
