@@ -32,7 +32,7 @@ import { runsUnattended } from './ranking/readiness.ts';
 import { isRehearsalOfPart } from './rehearsal/divergence.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
-import { recordsOfIncident, surroundingsOf } from './review-pace.ts';
+import { isQueued, recordsOfIncident, runningPlansOf, surroundingsOf } from './review-pace.ts';
 import { ReviewTurns } from './review-turns.ts';
 import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { type Situation, situationOf } from './situation.ts';
@@ -65,6 +65,7 @@ export function makePlans(
 /** Chooses the best current plan for every open incident. An unchanged plan keeps its decision. */
 function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   const reviews = new ReviewTurns(agent, nowMs);
+  const running = runningPlansOf(agent);
   for (const incident of reviews.inOrder(openIncidents(agent.knowledge))) {
     const planning = incidentPlanningOf(agent.planner, incident.id);
     watchForRepair(agent, incident, planning, nowMs);
@@ -74,8 +75,9 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
       dropCurrent(agent, log, planning, nowMs, statement('incident-silenced'));
       continue;
     }
-    if (awaitsWave(agent, currentDecision(agent.knowledge, planning))) continue;
-    if (!reviews.isTurnOf(planning)) {
+    const waiting = currentDecision(agent.knowledge, planning);
+    if (awaitsWave(agent, waiting)) continue;
+    if (!reviews.isTurnOf(planning) || (isQueued(agent, waiting) && planning.pace.staysQueued(running, nowMs))) {
       planning.pace.isResting = true;
       continue;
     }
@@ -89,6 +91,7 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
     if (awaitsPreview || pace.isResting) continue;
     reviews.spend();
+    pace.noteReview(running);
     review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {

@@ -56,6 +56,34 @@ test('a fault starts at its offset from the start, and an action remediates it',
   expect(stateOf('worker-3')).toBe('running');
 });
 
+test('gives way to other work while it catches up, and loses no observation by that', () => {
+  const play = (costMs: number, batchesMin: number) => {
+    const wall = new SimulationKernel(wallStartMs);
+    let [aheadMs, turn, turns] = [0, () => {}, 0];
+    const clock = { nowMs: () => wall.nowMs() + aheadMs };
+    const setAt = (_: number, run: () => void) => {
+      turn = run;
+      return () => {};
+    };
+    const scenario = faultFreeDayScenario('stream-small');
+    const seenAtMs: number[] = [];
+    startLiveSimulator({ actions, scenario, seed: 1, clock, timer: { setAt } }).collector.start(
+      (batch) => {
+        aheadMs += costMs;
+        seenAtMs.push(batch[0]!.observedAtMs);
+      },
+      () => {},
+    );
+    wall.runUntilMs(wallStartMs + 4_000);
+    for (; turns === 0 || seenAtMs.length < batchesMin; turns++) turn();
+    return { turns, seenAtMs };
+  };
+  const fast = play(0, 0);
+  const slow = play(100, fast.seenAtMs.length);
+  expect(slow.turns).toBeGreaterThan(fast.turns);
+  expect(slow.seenAtMs).toEqual(fast.seenAtMs);
+});
+
 test('the actuator does not page, which is left to the notifiers', () => {
   expect(live().simulator.actuator.actions).not.toContain('person.page');
 });

@@ -67,6 +67,18 @@ describe('an unattended repair', () => {
     expect(cluster.actions).toHaveLength(6);
     expect(cluster.pageCount).toBe(0);
   });
+
+  test('does not review the plans that wait for a target in every tick, and starts the next as soon as there is room', () => {
+    const cluster = untilFirstWave(new StormCluster(16, { limits: { targetsAtOnce: 1 } }).crash(range(6)));
+    const { knowledge, planner, executions } = cluster.agent;
+    const [first, ...queued] = [...knowledge.decisions.values()].sort((a, b) => b.actions.size - a.actions.size);
+    const lastReview = () => planner.byIncident.get(queued.at(-1)!.plan.incidentId)!.pace.reviewedAtMs;
+    const reviews = new Set<number>();
+    const fromMs = cluster.nowMs;
+    cluster.run(60, () => reviews.add(lastReview()) && executions.isOnlyWatching(first!.id));
+    expect(reviews.size).toBeLessThan((cluster.nowMs - fromMs) / 2_000);
+    expect(cluster.run(2).agent.executions.plans()).toHaveLength(2);
+  });
 });
 
 describe.each([
