@@ -1,7 +1,5 @@
-import type { Incident } from '../../model/incident.ts';
-import { type IncidentId } from '../../model/entity.ts';
-import { stormOf } from '../knowledge/storms.ts';
 import type { IncidentId } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import { phrase } from '../../model/messages/language.ts';
 import { isPageOnlyPlan, type Plan } from '../../model/plan.ts';

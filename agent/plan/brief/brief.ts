@@ -228,6 +228,7 @@ function openingOf(scope: BriefScope, prefix: string): string[] {
       ? `The agent has watched for only ${span(watchedMs)}, so it does not know when the fault began${onsetMs < nowMs - watchedMs ? `; it guesses ${ago(scope, onsetMs)}` : ''}. The past is what the engine and the metrics server have kept, so a change may be missing, and "before" may be unknown or a part of the fault.`
       : `The first symptom began ${ago(scope, onsetMs)}.`,
     incident &&
+      !incident.stormId &&
       isOnlyPredicted(scope.agent.knowledge, incident) &&
       `Answer only about this forecast, since every other has a request of its own: ${scope.quote(incident.title, 140)}`,
     stormLineOf(scope),
