@@ -27,6 +27,8 @@ test.each(['succeeds', 'fails'])(
     const answer = new Promise<FreshFactsResponse>((done) =>
       collector.readFacts({ entities: [], timeoutMs: 5_000 }, done),
     );
+    // The read begins once all the requests of the step have been made.
+    await Promise.resolve();
     nowMs = 2_000;
     expect(await routinePollTime()).toBe(999);
     if (end === 'succeeds') fresh.resolve(cached);
