@@ -1,7 +1,8 @@
 import { badRatioOf, type Sli, type WorkCounts } from '../../../model/telemetry/sli.ts';
 import type { HealthScope } from '../../analyze/health/scope.ts';
+import type { ResourceState } from '../../analyze/predict/resources/tracks.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
-import { withAllCallees } from '../../analyze/services/service-graph.ts';
+import { withAllCallees, withAllCallers } from '../../analyze/services/service-graph.ts';
 import { slisJudging } from '../../analyze/slis/application-state.ts';
 import { failedStepsOf, isStillFailing, isWorkLost, slisInReach } from '../../analyze/slis/bad-work.ts';
 import { isAveraged, rateSliOf } from '../../analyze/slis/rate-slis.ts';
@@ -92,6 +93,23 @@ export function failingAveragesOf(
 const wasReportedBad = ({ signals = [] }: AttemptGoal, { workloadId, name }: Sli): boolean =>
   signals.some(({ kind, entity, metric }) => kind === 'bad-work' && entity.id === workloadId && metric === name);
 
+/**
+ * The workloads whose work was going to fail anyway, because a resource that they need had begun to run out before the plan.
+ * That excuses nothing that the changed workloads call, which the plan may have driven to its limit, and none of their callers.
+ */
+function doomedApartFrom(
+  { raised }: ResourceState,
+  { topology }: ServiceScope,
+  { changedIds, fixedAtMs }: AttemptGoal,
+): ReadonlySet<string> {
+  const needed = withAllCallees(topology, changedIds);
+  const ids = [...raised].flatMap(({ workloadId, role, finding, forecast }) => {
+    const isFailure = role === 'usage' && !forecast?.exhaustion?.doubt && (finding?.sinceMs ?? Infinity) < fixedAtMs;
+    return isFailure && workloadId !== null && !needed.has(workloadId) ? workloadId : [];
+  });
+  return withAllCallers(topology, ids).difference(withAllCallers(topology, changedIds));
+}
+
 /** @param outageUntilMs when an outage of a dependency around the plan ended, if there was one */
 export function readAttemptWork(
   goal: AttemptGoal,
@@ -108,7 +126,11 @@ export function readAttemptWork(
   const served = [...counted, ...averages];
   const calleeIds = [...withAllCallees(scope.topology, changedIds)].filter((id) => !changedIds.includes(id));
   const then = { ...scope, nowMs: fixedAtMs };
-  const slis = [...new Set([...served, ...slisInReach(scope, changedIds, rivalIds)])].map((sli) => {
+  const doomedIds = doomedApartFrom(telemetry.analysis.resources, scope, goal);
+  // A probe counts as served by its whole application, so that says nothing about its path.
+  const isOfPlan = (sli: Sli) =>
+    !doomedIds.has(sli.workloadId) || goal.badSlis.has(sli.id) || (served.includes(sli) && !sli.isCommand);
+  const slis = [...new Set([...served, ...slisInReach(scope, changedIds, rivalIds)])].filter(isOfPlan).map((sli) => {
     // Read anew each time, because the counts of the last seconds before the plan arrive after it.
     const before = goal.badSlis.get(sli.id) ?? readSli(then, sli, { onsetMs });
     const recovered = readSinceFailuresEnded(then, before) ?? readSinceStallEnded(then, before);

@@ -88,6 +88,25 @@ describe('a leak toward a cliff', () => {
     expect([stack.outcomes().map(({ result }) => result), stack.pages()]).toEqual([['succeeded', 'succeeded'], []]);
   });
 
+  test.each([
+    ['succeeded', 'was forecast', [{ id: 'worker-1', resource: 'disk', part: '/tmp', limit: 1e9, used: leakTo(1e9) }]],
+    ['failed', 'nothing explains', []],
+  ])('has %s if a probe of another workload fails meanwhile, which %s', (result, _, others) => {
+    const stack = new LeakingStack([{ ...threads, id: 'nginx-1', isCured: true }, ...others], { countsWork: true });
+    const { forge } = stack.night;
+    let probedAtMs = 0;
+    stack.night.forge = (source, atMs) => {
+      if (source !== 'docker' || atMs - probedAtMs < 10_000) return forge(source, atMs);
+      probedAtMs = atMs;
+      const run = { kind: 'command', list: 'probes', name: 'job', purpose: '', lines: [], source } as const;
+      const result = stack.minuteOf(atMs) < 8.2 ? 'passed' : 'failed';
+      const entity = { kind: 'workload', id: 'worker' } as const;
+      return [...forge(source, atMs), { ...run, entity, result, startedAtMs: atMs - 100, observedAtMs: atMs }];
+    };
+    expect(stack.run(13.5).actions).toContain('instance.restart nginx-1');
+    expect(stack.outcomes()[0]?.result).toBe(result);
+  });
+
   test('of memory in an only replica gets a higher limit if the model chooses that', () => {
     const memory = { ...threads, resource: 'memory', limit: 2 ** 28, used: leakTo(2 ** 28) };
     const setup = { ...fixedPort, accepts: ['workload.set-resources'] } as const;
