@@ -1,4 +1,5 @@
 import type { AgentState } from '../../agent/agent-state.ts';
+import { isOnlyPredicted } from '../../agent/analyze/incidents/only-predicted.ts';
 import { catchUpMs } from '../../agent/analyze/incidents/timing.ts';
 import { applicationOfIncident } from '../../agent/analyze/services/incident-application.ts';
 import { isRequestIncident, openIncidents } from '../../agent/knowledge/incident-queries.ts';
@@ -12,7 +13,7 @@ import type { Reading } from './readings.ts';
 type Agent = Pick<AgentState, 'monitor' | 'knowledge'>;
 
 const healthyEveryMs = hourMs;
-/** During an incident. A SEV4 may be a warning that stays open for days. */
+/** During an incident. A SEV4 or a forecast may be a warning that stays open for days. */
 const repeatMs = { first: 30 * secondMs, harmMax: minuteMs, minorMax: 10 * minuteMs };
 
 export const applicationOfReading = (monitor: Monitor, { entry }: Reading): string =>
@@ -46,8 +47,11 @@ export function inspectionNeedsOf(
     );
     return [id, actions].join();
   };
-  const repeatMsOf = ({ severity, openedAtMs }: Incident) =>
-    Math.min(Math.max(repeatMs.first, (nowMs - openedAtMs) / 4), severity < 4 ? repeatMs.harmMax : repeatMs.minorMax);
+  const repeatMsOf = (incident: Incident) => {
+    const isMinor = incident.severity === 4 || isOnlyPredicted(knowledge, incident);
+    const ageMs = nowMs - incident.openedAtMs;
+    return Math.min(Math.max(repeatMs.first, ageMs / 4), isMinor ? repeatMs.minorMax : repeatMs.harmMax);
+  };
   const isInDoubt = (probe: Reading) => {
     const results = monitor.commands.get(probe.entry.name);
     return results === undefined || (results.failingSinceMs !== null && results.suspicion === null);

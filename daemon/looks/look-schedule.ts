@@ -28,7 +28,8 @@ const growthRepeatMs = 5 * minuteMs;
 
 /**
  * The instances that are inspected during an incident: the rules' suspects first, and then the rest of the application,
- * because the rules may suspect the wrong workload. Every workload gets one replica before any gets a second.
+ * because the rules may suspect the wrong workload. Every workload gets one replica before any gets a second. A forecast
+ * knows its place, so only that workload and its callers are inspected for it.
  */
 export function instancesToInspect(review: IncidentReview & { readonly topology: Topology }): string[] {
   const { monitor, topology, incident, diagnosis, signals } = review;
@@ -41,7 +42,8 @@ export function instancesToInspect(review: IncidentReview & { readonly topology:
   const priorityOf = (id: string) =>
     affected.has(id) ? 0 : topology.workloads.get(id)?.isDataStore ? 1 : callers.has(id) ? 2 : 3;
   const named = new Set(entities.map(({ id }) => id));
-  const others = [...topology.workloads.keys()]
+  const isForecast = signals.length > 0 && signals.every((signal) => exhaustionOfSignal(signal)?.isFull === false);
+  const others = [...(isForecast ? affected.union(callers) : topology.workloads.keys())]
     .filter((id) => applications.has(applicationOf(monitor, id)) && !isMonitoring(topology, id))
     .sort((a, b) => priorityOf(a) - priorityOf(b))
     .flatMap((id) =>

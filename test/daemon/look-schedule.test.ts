@@ -4,6 +4,7 @@ import { topologyOf } from '../../agent/monitor/topology.ts';
 import { instancesToInspect, isDue } from '../../daemon/looks/look-schedule.ts';
 import type { Incident } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
+import type { Signal } from '../../model/signal.ts';
 import { recordedCaseAgent } from '../investigations/fixture.ts';
 
 const recorded = recordedCaseAgent('sim-memory-leak').queryContext().inventory as Inventory;
@@ -31,6 +32,15 @@ test('the whole application is inspected after the suspect, without its monitori
   expect(instancesToInspect(reviewOf(['bank/web', 'shop/prometheus', 'shop/billing', 'shop/db', 'shop/api']))).toEqual(
     ['api-1', 'api-2', 'db-1', 'billing-1', 'db-2', 'billing-2'].map((name) => `shop/${name}`),
   ));
+
+test.each([
+  [false, ['shop/api-1', 'shop/api-2']],
+  [true, ['shop/api-1', 'shop/api-2', 'shop/db-1', 'shop/db-2']],
+])('if a resource is full (%s), these are inspected: %j', (isFull, ids) => {
+  const review = reviewOf(['shop/db', 'shop/api']);
+  const signal = { entity: review.incident.entity, explanation: { code: 'runs-out', values: { isFull } } } as Signal;
+  expect(instancesToInspect({ ...review, signals: [signal] })).toEqual(ids);
+});
 
 test('at most 16 instances of a large application are inspected', () => {
   const ids = instancesToInspect(
