@@ -288,7 +288,9 @@ function newsAmong(
 
 /** Whether a repair that has worked before is about to be offered. It waits for a fault to settle, as any move does. */
 function isPrecedentDue(agent: AgentStateForPlanner, incident: Incident, nowMs: number): boolean {
-  const isNew = incident.decisionIds.length === 0 && nowMs - incident.openedAtMs < settlesMs + settleMs;
+  // A new plan has no verdict, and so is no offer, until the next step.
+  const isUnjudged = incident.decisionIds.every((id) => agent.knowledge.decisions.get(id)?.verdict === null);
+  const isNew = isUnjudged && nowMs - incident.openedAtMs < settlesMs + settleMs;
   const situation = isNew && agent.knowledge.repairs.length > 0 ? situationOf(agent, incident, nowMs) : null;
   return situation !== null && offersOfRules(situation).some(({ draft }) => evidenceKindOf(draft) === 'precedent');
 }
