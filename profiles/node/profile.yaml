@@ -7,8 +7,8 @@ recognize:
 exporter: { name: prom-client, shows: 'event loop lag, open files and requests' }
 embedded: true
 limits:
-  # The process aborts there. It uses about 40 MiB besides its old generation.
-  - { resource: memory, kind: cliff, settings: [--max-old-space-size], times: 1048576, plus: 41943040 }
+  # The process aborts there. Its container may be charged little more, since the pages of the binary are often shared.
+  - { resource: memory, kind: cliff, settings: [--max-old-space-size], times: 1048576, plus: 4194304 }
 # Sources: "Common system errors" in the Node.js manual, eventLoopLag.js of prom-client, and the source of mysql2.
 conditions:
   - id: node-heap-exhausted

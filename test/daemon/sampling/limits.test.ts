@@ -99,7 +99,7 @@ test.each<[string, Given, string, number, string, string]>([
     'cliff',
     'file',
   ],
-  ['node a.js', { env: { NODE_OPTIONS: '--max-old-space-size=60' } }, 'memory', 100 * MiB, 'cliff', 'variable'],
+  ['node a.js', { env: { NODE_OPTIONS: '--max-old-space-size=60' } }, 'memory', 64 * MiB, 'cliff', 'variable'],
   ['java -Xmx256m -jar a.jar', {}, 'memory', 256 * MiB, 'unknown', 'argument'],
   ['python3 work.py --memory-limit 300MB', {}, 'memory', 300 * MiB, 'unknown', 'argument'],
   ['app', { env: { CACHE_MAX_MB: '64' } }, 'memory', 64 * MiB, 'unknown', 'variable'],
