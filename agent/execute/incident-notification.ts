@@ -18,6 +18,7 @@ import { afterRepairLines } from '../knowledge/briefing/after-repair.ts';
 import { modelCauseLines } from '../knowledge/briefing/cause.ts';
 import { manualRepairOf } from '../knowledge/briefing/changes.ts';
 import { approvalLines, offeredRepairOf } from '../knowledge/briefing/offers.ts';
+import { decisionsFor } from '../knowledge/cures.ts';
 import { exhaustionsOfIncident } from '../knowledge/exhaustions.ts';
 import { incidentStartMs } from '../knowledge/incident-start.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge.ts';
@@ -79,9 +80,9 @@ function describeEnding(knowledge: Knowledge, incident: Incident): Statement {
   if (repaired.length > 0) return templated(phrase('The agent ran {0} repair(s) for its faults.'), repaired.length);
   const manual = manualRepairOf(knowledge, incident);
   if (manual) return templated(phrase('Last change by an operator: {0}'), manual.text);
-  const last = incident.decisionIds
-    .flatMap((id) => knowledge.decisions.get(id) ?? [])
-    .findLast((one) => one.plan.kind !== 'give-back' && isAttempt(one.plan) && changesMadeBy(one).length > 0);
+  const last = decisionsFor(knowledge, incident.id).findLast(
+    (one) => one.plan.kind !== 'give-back' && isAttempt(one.plan) && changesMadeBy(one).length > 0,
+  );
   if (last === undefined) return templated(phrase('The agent ran no repair for this incident.'));
   const done = doneTitleOf(
     last.plan,

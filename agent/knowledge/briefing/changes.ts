@@ -12,6 +12,7 @@ import type { Inventory } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { onlyRestarts } from '../../../model/plans/moves.ts';
+import { isExhaustionTitle } from '../../../model/prediction/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork } from '../../../model/telemetry/application-work.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -98,7 +99,9 @@ export function unblamedChangeLines(
   const { changes = [], ownAction } = knowledge.contexts.get(incident.id) ?? {};
   if (ownAction) {
     const { decisionId, what, atMs } = ownAction;
-    const { outcome } = knowledge.decisions.get(decisionId) ?? {};
+    const { outcome, plan } = knowledge.decisions.get(decisionId) ?? {};
+    // A leak begins anew with each prevention, which is not its cause.
+    if (plan?.prevents && isExhaustionTitle(incident.title)) return [];
     // Counted work was good after the action and before this incident, so the order of events proves little.
     const wasConfirmed =
       outcome?.result === 'succeeded' && outcome.verifiedBy === 'work' && outcome.atMs <= incident.openedAtMs;

@@ -3,6 +3,7 @@ import { trackIncident } from '../../../agent/analyze/incidents/incident-registr
 import { createIncidentRegistry } from '../../../agent/analyze/incidents/incidents.ts';
 import { createResourceState } from '../../../agent/analyze/predict/resources/tracks.ts';
 import type { AgentNotification, CoreInput } from '../../../agent/core.ts';
+import { incidentNotification } from '../../../agent/execute/incident-notification.ts';
 import { createPagingState, pageAfterAction, pageOnCall, recordPage } from '../../../agent/execute/paging.ts';
 import { failedCheck } from '../../../agent/guard/check.ts';
 import { createKnowledge } from '../../../agent/knowledge/knowledge.ts';
@@ -116,6 +117,13 @@ function pagingAfter(...records: AgentRecord[]) {
 const row = (label: string, why: object = {}) => ({ code: 'about', values: { what: templated(label), why } });
 const firstRows = ['Impact', 'Cause', 'Evidence', 'To do'].map((label) => row(label));
 const linesOf = (page: { text: readonly Statement[] } | undefined) => renderForDisplay(page?.text ?? []).join('\n');
+
+test('the end of an incident names the repair of one that was merged into it', () => {
+  const { agent, record } = pagingAfter(...planned(), sample.action, { ...sample.outcome, result: 'succeeded' });
+  const resolved = incident({ id: 'INC-0009', mergedIds: [incidentId], state: 'resolved', resolvedAtMs: 9_000 });
+  record(resolved);
+  expect(linesOf(incidentNotification(agent, resolved, null, 9_000))).toContain('Repair: Restart');
+});
 
 describe('an unhandled incident', () => {
   test('pages after 50 s, with what blocks it and the next commands', () => {

@@ -53,8 +53,17 @@ describe('a leak toward a cliff', () => {
         .join(),
     ).toContain('Still to fix: the leak in api has returned');
     expect(stack.unmet()).toContain('twice-a-day');
+    expect([...stack.notices(), ...stack.pages()].map(({ text }) => text).join()).not.toContain('first suspect');
     expect(stack.pages()).toMatchObject([{ severity: 2, text: expect.stringContaining('defect') }]);
     expect(stack.peaks[0]).toBeLessThan(500);
+  });
+
+  test('that slows down beside its second replica is expected back at its earlier pace', () => {
+    let stack!: LeakingStack;
+    const used = (minutes: number) => leakTo(500)(stack?.actions.includes(restart) ? minutes / 2 : minutes);
+    stack = new LeakingStack([{ ...threads, used }]);
+    const text = stack.run(11).notices().at(-1)?.text ?? '';
+    expect(Number(/reach the limit in about (\d+) min/.exec(text)?.[1])).toBeLessThan(12);
   });
 
   test('in all replicas is ended in one at a time', () => {

@@ -75,8 +75,9 @@ export function growthAfter(
   const gained = used - (settled?.low ?? used);
   const isSeen = watchedMs >= settlesMs && expected >= (visibleRatio / 2) * limit;
   const course = !isSeen ? 'unknown' : gained >= samePaceMin * expected ? 'goes-on' : 'stopped';
-  const left: Statement[] =
-    course === 'goes-on' ? [statement('time-left', { ms: Math.round(((limit - used) * watchedMs) / gained) })] : [];
+  // A temporary replica takes a part of the load during the watch, so the leak is expected to regain its earlier pace.
+  const leftMs = Math.round(((limit - used) * watchedMs) / Math.max(gained, expected));
+  const left: Statement[] = course === 'goes-on' ? [statement('time-left', { ms: leftMs })] : [];
   const { type, part } = track;
   const fell = statement('usage-fell', { resource: type.name, part, from: before.usedRatio, to: used / limit });
   const hasReturned = course === 'goes-on' || (course === 'unknown' && before.recurs);
