@@ -242,28 +242,19 @@ function pageIfDue(agent: PagingScope, log: StepLog, incident: Incident, nowMs: 
     decision?.verdict?.effect === 'deny' &&
     decision.outcome === null &&
     !isDecisionBlocked(decision);
-  const raised = raiseForPage(agent, log, incident, why === 'harm' ? 2 : 3, nowMs);
+  const raised = raiseAboveWarning(agent, log, incident, nowMs);
   const note = incidentNotification(agent, raised, isAboutToStart ? null : block, nowMs);
   const page = toEscalationPage(agent, { ...note, reason: note.reason ?? urgency }, raised, nowMs);
   if (page !== null) log.requests.push({ type: 'notify', note: page });
   return page !== null;
 }
 
-/**
- * A SEV4 is a warning, which wakes nobody, so an incident that needs a person is at least a SEV3. Harm that pages early
- * becomes a SEV2 at once, since it would otherwise page again when it has lasted.
- */
-function raiseForPage(
-  { analysis }: PagingScope,
-  log: StepLog,
-  incident: Incident,
-  severity: 2 | 3,
-  nowMs: number,
-): Incident {
-  const raised = withSeverityAtLeast(incident, severity, nowMs);
+/** A SEV4 is a warning, which wakes nobody. An incident that needs a person is more than that, so it becomes a SEV3. */
+function raiseAboveWarning({ analysis }: PagingScope, log: StepLog, incident: Incident, nowMs: number): Incident {
+  const raised = withSeverityAtLeast(incident, 3, nowMs);
   if (raised === incident) return incident;
   const tracked = analysis.incidents.cases.get(incident.id);
-  if (tracked) tracked.incident = withSeverityAtLeast(tracked.incident, severity, nowMs);
+  if (tracked) tracked.incident = withSeverityAtLeast(tracked.incident, 3, nowMs);
   log.note(raised);
   return raised;
 }
