@@ -10,7 +10,7 @@ test.each([
   ['a scale-down that the engine only announces is left in place', 2028],
   ['a deploy right after the agent has added replicas is somebody else’s', 2053],
   ['the menu says that a plan runs unattended also while the rules offer it as a guess', 2528],
-  ['a change is not undone if somebody had been paged before it, also for a mild symptom', 4624],
+  ['a change is not undone if an incident was open before it, also for a mild symptom', 4624],
 ])('%s', (_, seed) => {
   expect(runNightRound(seed).failures).toEqual([]);
 });

@@ -18,8 +18,8 @@ export interface JournalFacts extends Pick<Knowledge, 'signals' | 'clearedSignal
   readonly kept: () => readonly RecalledFact[];
   /** The signals of the plan's incident, with those that have cleared. */
   readonly symptoms: () => readonly Signal[];
-  /** When somebody was first paged for that incident; infinity if nobody was. */
-  readonly firstPagedAtMs: number;
+  /** When that incident opened, from which time an operator could have seen it. */
+  readonly openedAtMs: number;
   readonly rejectedVersionsOf: (workloadId: string) => ReadonlyMap<string, RejectedVersion>;
   /** The incident's unattended repairs other than starts, and the application's recent trials that did not succeed. */
   readonly earlierTrials: () => readonly DecisionId[];
@@ -51,7 +51,7 @@ export function journalFactsOf(scope: Scope): JournalFacts {
     changesMade,
     kept: lazily(() => keptFactsOf(scope)),
     symptoms: () => symptomsOf(scope),
-    firstPagedAtMs: knowledge.calls.get(plan.incidentId)?.[0]?.atMs ?? Infinity,
+    openedAtMs: knowledge.incidents.get(plan.incidentId)?.openedAtMs ?? Infinity,
     rejectedVersionsOf: (workloadId) => rejectedVersionsOf(knowledge, workloadId),
     earlierTrials,
     earlierRunOf: (action) =>

@@ -3,7 +3,7 @@ import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { steadyMsMin } from '../../../model/outcome.ts';
 import { namesLogin } from '../../../model/plans/experiment.ts';
-import type { Signal } from '../../../model/signal.ts';
+import { isDoubt, type Signal } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { minuteMs } from '../../../model/time.ts';
@@ -186,10 +186,12 @@ export const cameBeforeHarm = ofEachChange((change, given) => {
   const atMs = Math.min(...partsOfDeploy(change, given).map((part) => part.atMs));
   // A rollout may cause symptoms before it is seen. An agent that has restarted since has no counts to tell those from earlier harm.
   const ownSymptomsMs = sawHappen(given.monitor, change.effectAtMs) ? rolloutSeenWithinMs : stopTakesMs;
-  // Whoever was paged may have made the change, however mild the symptom was.
-  const wasPaged = given.journal.firstPagedAtMs < atMs;
-  const isHarmAlready = ({ severity, harm, sinceMs, clearedAtMs }: Signal) =>
-    (severity === 'critical' || harm || wasPaged) && sinceMs < atMs - ownSymptomsMs && (clearedAtMs ?? Infinity) > atMs;
+  // Whoever saw the incident may have made the change, however mild the symptom was.
+  const wasOpen = given.journal.openedAtMs < atMs;
+  const isHarmAlready = (signal: Signal) =>
+    (signal.severity === 'critical' || signal.harm || (wasOpen && !isDoubt(signal))) &&
+    signal.sinceMs < atMs - ownSymptomsMs &&
+    (signal.clearedAtMs ?? Infinity) > atMs;
   const readBefore = (sli: Sli) => readSli({ ...given, nowMs: atMs - stopTakesMs }, sli);
   const before = change.workloadIds.flatMap((id) => trustedSlisThrough(given, id)).map(readBefore);
   const wasBad = before.some((reading) => reading.state === 'bad' && !isWorkSucceeding(reading));

@@ -150,7 +150,9 @@ describe('output that falls behind its demand without any error', () => {
     watched.stack.deploy('worker', 'v2');
     watched.run(60).more.jobLine = (job) => (job % 5 < 2 ? null : rendered(job));
     expect(stops(watched.run(180))).toMatchObject([{ stop: { leaderId: 'api' } }]);
-    expect(watched.shell.agent.knowledge.contexts.get('INC-0001')?.suspects).toMatchObject([{ isLikely: false }]);
+    const { incidents, contexts } = watched.shell.agent.knowledge;
+    const blamed = contexts.get('INC-0001')?.suspects?.filter(({ isLikely }) => isLikely) ?? [];
+    expect([incidents.size, blamed]).toEqual([1, []]);
     expect(watched.records.filter(({ type }) => type === 'plan')).toEqual([]);
   });
 
