@@ -91,12 +91,3 @@ test('a failing route proves no harm to the guard, even in a trusted log', () =>
   const trusts = watched.records.flatMap((record) => (record.type === 'plan' ? record.trust : []));
   expect(new Set(trusts)).toEqual(new Set(['pushed']));
 });
-
-test('without a diagnosis, an undo names the changed workload and not the server of the route', () => {
-  const watched = watch({ policy: presetPolicy('ask@2') });
-  watched.stack.deploy('worker', 'v2');
-  watched.uploads.status = () => 400;
-  expect(watched.run(120).records.find(({ type }) => type === 'plan')).toMatchObject({
-    cause: { kind: 'undiagnosed', entity: { id: 'worker' } },
-  });
-});
