@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { createResourceState } from '../../../agent/analyze/predict/resources/tracks.ts';
 import { vitalsAt, vitalsBefore } from '../../../agent/analyze/services/readings.ts';
 import { applicationStateOf, slisJudging, slisServedBy } from '../../../agent/analyze/slis/application-state.ts';
 import { readSli } from '../../../agent/analyze/slis/read-sli.ts';
@@ -141,7 +142,7 @@ test.each<[string, Phase[], boolean]>([
 ])('a server gets no requests after a plan, and its caller %s', (_, gateway, isStarved) => {
   const context = scopeOf({ gateway, worker: [[24, 30], [4, 0]] }, { states: { broker: stoppedAt(24) }, unit: 'requests' });
   const goal = { changedIds: ['broker'], workingIds: ['gateway', 'worker'], fixedAtMs: at(24), onsetMs: at(20), badSlis: new Map() };
-  const { slis } = readAttemptWork(goal as never, { telemetry: { analysis: { context } } } as never, at(24));
+  const { slis } = readAttemptWork(goal as never, { telemetry: { analysis: { context, resources: createResourceState() } } } as never, at(24));
   expect(slis.find(({ after }) => after.sli.id === 'worker')).toMatchObject({ after: { reason: 'stalled' }, isStarved });
 });
 

@@ -122,7 +122,9 @@ test('the end of an incident names the repair of one that was merged into it', (
   const { agent, record } = pagingAfter(...planned(), sample.action, { ...sample.outcome, result: 'succeeded' });
   const resolved = incident({ id: 'INC-0009', mergedIds: [incidentId], state: 'resolved', resolvedAtMs: 9_000 });
   record(resolved);
-  expect(linesOf(incidentNotification(agent, resolved, null, 9_000))).toContain('Repair: Restart');
+  expect(
+    linesOf(incidentNotification({ knowledge: agent.knowledge, monitor: agent.monitor }, resolved, null, 9_000)),
+  ).toContain('Repair: Restart');
 });
 
 describe('an unhandled incident', () => {
