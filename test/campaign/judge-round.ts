@@ -20,6 +20,7 @@ const harmPagesWithinS = { idle: 150, inTrial: 330 };
 
 /** A start of 5 s, the longest delay that the judge allows a cure in this stack, and a scrape. */
 const promptS = 55;
+const scrapeS = 15;
 
 /** Whether the twist had ended the fault by some time. */
 const endsFault = ({ twist }: JudgeCase, { twistAtS }: Played, atS: number): boolean =>
@@ -47,6 +48,9 @@ function falseRepairIn(drawn: JudgeCase, played: Played): string | null {
   const work = workIn(played, fault.service, outcome.atS - 20, outcome.atS);
   if (isHarmed(work)) return `a repair was counted while ${work.good} of ${totalWork(work)} were good`;
   const cures = fault.cure?.test(action?.text ?? '') === true;
+  // A fault that has passed by itself within the last scrape before the action still showed in the newest counts.
+  const passedS = (action?.atS ?? 0) - (fault.lastsS ?? Infinity);
+  if (passedS >= 0 && passedS < scrapeS) return null;
   if (!endsFault(drawn, played, outcome.atS))
     return cures ? null : 'a repair was counted for an action that did not end the fault';
   // A fault that ends at about the time of an action cannot be told from one that the action has ended.
