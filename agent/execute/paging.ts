@@ -4,6 +4,7 @@ import { phrase } from '../../model/messages/language.ts';
 import { createControlRecord } from '../../model/record.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { withSeverityAtLeast } from '../analyze/incidents/severity.ts';
+import { applicationOfIncident } from '../analyze/services/incident-application.ts';
 import type { ActiveAlertNotification, AgentNotification, CoreInput } from '../core.ts';
 import { dueEscalationLevel, pageRecipientsOf, raisedPages } from '../guard/escalation.ts';
 import { acknowledgementsOf } from '../knowledge/acknowledgements.ts';
@@ -401,6 +402,16 @@ function renewAlerts(agent: PagingScope, log: StepLog, nowMs: number): void {
   log.requests.push({ type: 'renew-alerts', alerts });
 }
 
+/** Whether another incident harms the same application and has not paged yet. On-call would take "resolved" for the end of that too. */
+function hasUnpagedHarmBeside({ knowledge, monitor, analysis }: PagingScope, ended: Incident): boolean {
+  return openIncidents(knowledge).some(
+    (other) =>
+      analysis.incidents.cases.get(other.id)?.harmSinceMs != null &&
+      raisedPages(knowledge, other.stormId ?? other.id).length === 0 &&
+      applicationOfIncident(monitor, other) === applicationOfIncident(monitor, ended),
+  );
+}
+
 /**
  * Builds one alert for each paged incident that is still open, and an ended one for each that has just been resolved after
  * a page or a notice. A merge does not end a fault, so the alert of a merged incident lasts as long as the other incident.
@@ -414,6 +425,8 @@ function alertsOf(agent: PagingScope, nowMs: number): ActiveAlertNotification[] 
     const endedAtMs = incident?.resolvedAtMs ?? null;
     if (incident === undefined || (endedAtMs !== null && nowMs - endedAtMs > resolveWindowMs)) return [];
     const wasPaged = knowledge.calls.has(id) || pagesOfIncident(knowledge, id).length > 0;
+    const mayWait = wasPaged && endedAtMs !== null && nowMs - endedAtMs < resolveWindowMs - 2 * renewMs;
+    if (mayWait && hasUnpagedHarmBeside(agent, incident)) return [];
     const calls = wasPaged ? raisedPages(knowledge, id) : [];
     // A notice that is sent after the end says so itself. Telemetry that is lost again is not announced again, so
     // "resolved" could remain as a false last word.

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { drawNightOfCommands } from './draw-night.ts';
 import { runNightRound } from './night-round.ts';
 
 /* Nights that are too rare for the sample in CI. Each needs one rule of the guard or the menu. */
@@ -11,6 +12,11 @@ test.each([
   ['a deploy right after the agent has added replicas is somebody else’s', 2053],
   ['the menu says that a plan runs unattended also while the rules offer it as a guess', 2528],
   ['a change is not undone if an incident was open before it, also for a mild symptom', 4624],
+  ['the end of one fault is not announced while a second one harms the same application and has not paged', 68],
 ])('%s', (_, seed) => {
   expect(runNightRound(seed).failures).toEqual([]);
+});
+
+test('a restart of the agent does not begin the wait for a page anew', () => {
+  expect(runNightRound(21, drawNightOfCommands).failures).toEqual([]);
 });

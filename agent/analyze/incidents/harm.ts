@@ -1,4 +1,5 @@
 import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
+import { steadyMsMin } from '../../../model/outcome.ts';
 import { harmLastsMs, isDoubt, type Signal } from '../../../model/signal.ts';
 import { countsOwnWork, type Sli, type SliState, sumWork } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
@@ -98,9 +99,11 @@ function inheritedSinceMs(scope: ServiceScope, { incident, signals }: TrackedInc
   };
   const inherited = [...signals.values()].filter(
     ({ kind, sinceMs, clearedAtMs }) =>
-      kind === 'bad-work' && sinceMs < beganAtMs && (clearedAtMs ?? Infinity) >= beganAtMs,
+      kind === 'bad-work' && sinceMs < beganAtMs + steadyMsMin && (clearedAtMs ?? Infinity) >= beganAtMs,
   );
-  return onsetMsOf(inherited.filter(lasts));
+  const onsetMs = onsetMsOf(inherited.filter(lasts));
+  // The first counts after the restart may raise the signal anew, and it then dates from them.
+  return Number.isFinite(onsetMs) ? Math.min(onsetMs, incident.openedAtMs) : Infinity;
 }
 
 /** Since when a needed workload has had no ready replica, which is since its last replica failed. */
