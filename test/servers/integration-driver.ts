@@ -11,7 +11,7 @@ import { lastPart } from '../contract/watch-collector.ts';
 const contextIn = (folder: string) =>
   ({
     clock: { nowMs: Date.now },
-    calls: { take: () => true },
+    calls: { take: () => true, used: () => 0, perMinute: Infinity },
     kept: { read: () => null, write: () => {} },
     pathOf: (written: string) => resolve(folder, written),
   }) as unknown as IntegrationContext & IntegrationCheckContext;
