@@ -73,7 +73,7 @@ export async function openDriver(kind: string, settings: object) {
   const context = {
     ...systemTime,
     pathOf: String,
-    calls: { take: () => true },
+    calls: { take: () => true, used: () => 0, perMinute: Infinity },
     kept: { read: () => null, write: () => {} },
   };
   const open = await integration.open(integration.settings.parse(settings), context as never);
