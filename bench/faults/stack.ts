@@ -80,6 +80,8 @@ const schema = z.strictObject({
   queues: z.record(z.string(), z.string()).default({}),
   /** What should open no incident. One with a `service` changes that service. */
   operations: z.array(z.strictObject({ run: command, service: z.string().optional() })).min(1),
+  /** Each stops one kind of request for some minutes. A live healthy trial plays them after the operations. */
+  pauses: z.array(command).default([]),
   /**
    * Healthy cases in which the load stops for minutes, by name. Each command plays a whole case, and ends with the usual
    * load running. They take no part in the draw.

@@ -23,6 +23,7 @@ operations:
   - { run: ./operate deploy gitea, service: gitea }
   - { run: ./operate lull }
   - { run: ./operate restart proxy, service: proxy }
+pauses: [./operate pause upload, ./operate pause push]
 
 reported:
   - name: stale-sequence

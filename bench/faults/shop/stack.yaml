@@ -26,6 +26,7 @@ operations:
   - { run: ./operate restart nginx, service: nginx }
   - { run: ./operate deploy worker, service: worker }
   - { run: ./operate restart api, service: api }
+pauses: [./operate pause order]
 
 reported:
   # Ordinary faults. The three bad releases pass their health check.

@@ -48,7 +48,7 @@ function liveTrials(name: string, mayHavePrometheus: boolean): Trial[] {
   const given = loadStack(name, join(import.meta.dirname, '..', name));
   const isAsGiven = mayHavePrometheus || given.lacksPrometheus;
   const stack: Stack = isAsGiven ? given : { ...given, up: `${given.up} --without-prometheus`, lacksPrometheus: true };
-  const operations = stack.operations.map(({ run }) => run);
+  const operations = [...stack.operations.map(({ run }) => run), ...stack.pauses];
   return [trialOf(stack, 'healthy', 'healthy', { operations }), ...reportedTrials(stack)];
 }
 

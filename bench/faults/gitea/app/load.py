@@ -68,7 +68,7 @@ def repeat(work, every):
     gaps, due = random.Random(every), time.monotonic()
     while True:
         rate = float((folder / 'rate').read_text())
-        if rate > 0:
+        if rate > 0 and not (folder / f'paused-{work.__name__}').exists():
             try:
                 work()
                 note(work.__name__)

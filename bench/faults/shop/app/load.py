@@ -117,7 +117,9 @@ def send_forever():
     # Kept to a timetable, so that two runs are offered the same work however busy the machine is.
     due = time.monotonic()
     for count in itertools.count():
-        spawn(send, str(count // 2), count % 2 == 1)
+        is_order = count % 2 == 1
+        if not (folder / ('paused-order' if is_order else 'paused-view')).exists():
+            spawn(send, str(count // 2), is_order)
         due += 1 / float((folder / 'rate').read_text())
         time.sleep(max(0, due - time.monotonic()))
 
