@@ -32,7 +32,7 @@ import { runsUnattended } from './ranking/readiness.ts';
 import { isRehearsalOfPart } from './rehearsal/divergence.ts';
 import { repeatRehearsals } from './rehearsal/repeat-rehearsals.ts';
 import { hasStaleRehearsal } from './rehearsal/stale-rehearsal.ts';
-import { isQueued, recordsOfIncident, runningPlansOf, surroundingsOf } from './review-pace.ts';
+import { awaitedByStormsOf, recordsOfIncident, stormRestMsOf, surroundingsOf } from './review-pace.ts';
 import { ReviewTurns } from './review-turns.ts';
 import { isAwaitingPlanEffect, isIncidentPlanUnderWay } from './settling.ts';
 import { type Situation, situationOf } from './situation.ts';
@@ -65,7 +65,7 @@ export function makePlans(
 /** Chooses the best current plan for every open incident. An unchanged plan keeps its decision. */
 function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: number): void {
   const reviews = new ReviewTurns(agent, nowMs);
-  const running = runningPlansOf(agent);
+  const awaited = awaitedByStormsOf(agent);
   for (const incident of reviews.inOrder(openIncidents(agent.knowledge))) {
     const planning = incidentPlanningOf(agent.planner, incident.id);
     watchForRepair(agent, incident, planning, nowMs);
@@ -77,21 +77,22 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     }
     const waiting = currentDecision(agent.knowledge, planning);
     if (awaitsWave(agent, waiting)) continue;
-    if (!reviews.isTurnOf(planning) || (isQueued(agent, waiting) && planning.pace.staysQueued(running, nowMs))) {
-      planning.pace.isResting = true;
+    const { pace } = planning;
+    const restMs = stormRestMsOf(agent, incident, waiting, nowMs);
+    const keepsWaiting = () => pace.keepsWaiting([...ownStateOf(agent, planning), ...awaited], restMs, nowMs);
+    if (!reviews.isTurnOf(planning) || (restMs > 0 && keepsWaiting())) {
+      pace.isResting = true;
       continue;
     }
     const isAskedFor = isOfferedAgain(currentDecision(agent.knowledge, planning));
     if (agent.options.rehearses && !isAskedFor && hasStaleRehearsal(agent, log, planning, nowMs))
       dropCurrent(agent, log, planning, nowMs, statement('rehearsal-outdated'));
     const awaitsPreview = awaitPatchPreview(agent, log, planning, nowMs);
-    const { pace, pending, patch, turns } = planning;
-    const records = recordsOfIncident(agent, incident.id, currentDecision(agent.knowledge, planning));
-    const ofModel = [turns.current, turns.ledBy, agent.knowledge.drafts.get(incident.id)];
-    pace.update([...records, ...ofModel, pending, patch?.preview], surroundingsOf(agent, nowMs), nowMs);
+    const own = ownStateOf(agent, planning);
+    pace.update(own, surroundingsOf(agent, nowMs), nowMs);
     if (awaitsPreview || pace.isResting) continue;
     reviews.spend();
-    pace.noteReview(running);
+    pace.noteReview([...own, ...awaited]);
     review(agent, log, incident, nowMs);
   }
   for (const planning of agent.planner.byIncident.values()) {
@@ -101,6 +102,13 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     if (isIncidentPlanUnderWay(agent, planning, nowMs)) continue;
     dropCurrent(agent, log, planning, nowMs, statement('incident-over', { incident: incident.id }));
   }
+}
+
+/** A change of any of these has an incident reviewed at once. */
+function ownStateOf(agent: AgentStateForPlanner, planning: IncidentPlanning): unknown[] {
+  const { incidentId, pending, patch, turns } = planning;
+  const records = recordsOfIncident(agent, incidentId, currentDecision(agent.knowledge, planning));
+  return [...records, turns.current, turns.ledBy, agent.knowledge.drafts.get(incidentId), pending, patch?.preview];
 }
 
 /** Journals what ended a resolved incident. The model's choice is judged first, which may outlast the incident. */

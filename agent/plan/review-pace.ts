@@ -1,17 +1,22 @@
 import { hasSameItems } from '../../model/collections/same-data.ts';
 import type { IncidentId } from '../../model/entity.ts';
+import type { Incident } from '../../model/incident.ts';
+import { minuteMs } from '../../model/time.ts';
 import type { Verdict } from '../../model/verdict.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import type { Decision } from '../knowledge/knowledge.ts';
-import { runsInWaves } from '../knowledge/storms.ts';
+import { stormOf } from '../knowledge/storms.ts';
 import { isSourceSilent } from '../monitor/monitor.ts';
 
 /** An incident is reviewed in every tick for this long after it changed. That covers the wait for a plan's effect. */
 const unsettledMs = 35_000;
 /** Bounds the delay of what only the clock or a new sample changes, such as a cooldown or a playbook's condition. */
 const restMsMax = 5_000;
-/** The same for a plan of a storm that waits for running plans to end. Hundreds may wait, each for many minutes. */
-const queuedRestMsMax = 30_000;
+/**
+ * The same for a fault of a storm that only waits, as hundreds may for many minutes. The rest grows with their number, so that
+ * together they cost no more than a few. It is shorter while a fault is young, since proof may still let its plan run unattended.
+ */
+const stormRest = { youngMs: 2 * minuteMs, perYoungFaultMs: 100, perFaultMs: 3_000, msMax: 5 * minuteMs };
 
 /**
  * Decides when an incident is planned and guarded again. No verdict is kept: between two reviews its plan only waits,
@@ -22,7 +27,7 @@ export class ReviewPace {
   isResting = false;
   #own: readonly unknown[] = [];
   #surroundings: readonly unknown[] = [];
-  #running: readonly unknown[] = [];
+  #awaited: readonly unknown[] = [];
   #changedAtMs = 0;
   #reviewedAtMs = 0;
   #dueAtMs = 0;
@@ -44,13 +49,13 @@ export class ReviewPace {
     this.#dueAtMs = nowMs + restMsMax;
   }
 
-  /** Whether a plan that was denied because of the running plans can go on waiting unreviewed, as they are still the same. */
-  staysQueued(running: readonly unknown[], nowMs: number): boolean {
-    return hasSameItems(running, this.#running) && Math.abs(nowMs - this.#reviewedAtMs) < queuedRestMsMax;
+  /** Whether a fault can go on waiting unreviewed, because its rest is not over and what it waits for has not changed. */
+  keepsWaiting(awaited: readonly unknown[], restMs: number, nowMs: number): boolean {
+    return Math.abs(nowMs - this.#reviewedAtMs) < restMs && hasSameItems(awaited, this.#awaited);
   }
 
-  noteReview(running: readonly unknown[]): void {
-    this.#running = running;
+  noteReview(awaited: readonly unknown[]): void {
+    this.#awaited = awaited;
   }
 
   /** Brings the next review forward to when a limit lifts or the approval expires. */
@@ -62,15 +67,30 @@ export class ReviewPace {
   }
 }
 
-/** Whether a plan of a storm was last denied because too many targets were being changed. */
-export const isQueued = ({ knowledge }: AgentStateForGuard, decision: Decision | null): boolean =>
-  decision?.outcome === null &&
-  decision.verdict?.checks.some(({ code }) => code === 'GUARD_TARGETS_AT_ONCE') === true &&
-  runsInWaves(knowledge, decision.plan);
+/** How long a fault of a storm may rest while it has no plan, or one that waits for a person or for running plans. Otherwise 0. */
+export function stormRestMsOf(
+  { knowledge }: AgentStateForGuard,
+  { id, openedAtMs }: Incident,
+  decision: Decision | null,
+  nowMs: number,
+): number {
+  const faults = stormOf(knowledge, id)?.storm.faultIds.length;
+  if (faults === undefined || (decision !== null && !onlyWaits(decision, nowMs))) return 0;
+  const perFaultMs = nowMs - openedAtMs < stormRest.youngMs ? stormRest.perYoungFaultMs : stormRest.perFaultMs;
+  return Math.min(Math.max(faults * perFaultMs, restMsMax), stormRest.msMax);
+}
 
-/** What a queued plan waits for. */
-export const runningPlansOf = ({ guard, executions }: AgentStateForGuard): unknown[] => [
+function onlyWaits({ outcome, verdict, approval }: Decision, nowMs: number): boolean {
+  if (outcome !== null || verdict === null) return false;
+  const isQueued = verdict.checks.some(({ code }) => code === 'GUARD_TARGETS_AT_ONCE');
+  return isQueued || (verdict.effect === 'ask' && approval?.state === 'requested' && nowMs < approval.expiresAtMs);
+}
+
+/** What the waiting faults of a storm wait for, apart from their own records. */
+export const awaitedByStormsOf = ({ guard, executions }: AgentStateForGuard): unknown[] => [
   guard.policy,
+  guard.mode,
+  guard.stop,
   ...executions
     .plans()
     .flatMap(({ decisionId: id }) => [id, executions.isVerifying(id), executions.isOnlyWatching?.(id)]),

@@ -126,6 +126,15 @@ describe('a storm that needs a person', () => {
     expect(cluster.agent.knowledge.decisions.get(request!.id)!.outcome?.result).toBe('succeeded');
   });
 
+  test('reviews its faults seldom while it waits for the approver, and at once after the answer', () => {
+    const cluster = new StormCluster(30, asking).crash(range(24)).untilAsked().run(120);
+    const [planning] = cluster.agent.planner.byIncident.values();
+    const reviews = new Set<number>();
+    cluster.run(120, () => reviews.add(planning!.pace.reviewedAtMs).size < 0);
+    expect(reviews.size).toBeLessThanOrEqual(3);
+    expect(cluster.answer().run(6).actions).toHaveLength(3);
+  });
+
   test('holds its page for a request that never settles, but for no more than 90 s', () => {
     const cluster = new StormCluster(16, asking).crash(range(8));
     const parts = () => [...cluster.agent.knowledge.decisions.values()].filter(({ approval }) => approval !== null);
