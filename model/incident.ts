@@ -267,3 +267,6 @@ export interface Diagnosis {
   readonly suspects?: readonly RankedCause[];
   readonly model: string;
 }
+
+export const isLossOfNodes = (cause: string | null | undefined): boolean =>
+  cause === 'node-crash' || cause === 'zone-loss';

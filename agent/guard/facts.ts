@@ -94,6 +94,8 @@ export interface ClusterFacts {
   readonly wave?: Wave | undefined;
   /** The storm that an incident is part of. */
   readonly stormIdOf?: (id: IncidentId) => IncidentId | undefined;
+  /** Names the repair in waves of which a plan is a part. */
+  readonly repairInWavesOf?: (plan: Plan) => string | undefined;
   readonly slos: readonly SloStatus[];
   readonly paused: Statement | null;
   readonly stop: string | null;

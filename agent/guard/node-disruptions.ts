@@ -1,5 +1,6 @@
 import { type ActionSpec, actionDoes } from '../../model/actions.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import { isLossOfNodes } from '../../model/incident.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { ActionHistoryEntry } from '../knowledge/track-record.ts';
 import { effectsOf, hasEffect } from './effects.ts';
@@ -30,8 +31,9 @@ export function machinesDisruptedBy(actions: readonly ActionSpec[], inventory: I
 /** Whether the agent chose to take a working node out of service with this action. */
 export function wasNodeDisruption({ name, purpose, involuntary, cause }: ActionHistoryEntry): boolean {
   if (purpose !== 'apply' || involuntary) return false;
-  const wasDead = cause === 'node-crash' || cause === 'zone-loss';
-  return wasDead ? actionDoes(name, 'node', 'stops', 'removes') : actionDoes(name, 'node', ...outOfService);
+  return isLossOfNodes(cause)
+    ? actionDoes(name, 'node', 'stops', 'removes')
+    : actionDoes(name, 'node', ...outOfService);
 }
 
 /** The machine of a pool that is referred to. A terminated member is still known by its id. */

@@ -111,13 +111,13 @@ function isWrittenInPolicy(checkName: string, context: GuardContext): boolean {
 
 /** Whether the policy's own text sets a key of `limits`, in general or for a workload that the plan acts on. */
 export function isLimitWrittenInPolicy(key: string, { policy, facts, effects }: GuardContext): boolean {
-  const ids =
+  const ids = () =>
     facts.evidence?.()?.workloadIds ??
     effects
       .flatMap(({ entity, ancestors }) => [entity, ...ancestors])
       .flatMap(({ kind, id }) => (kind === 'workload' ? id : []));
   const isNamed = (pattern: string) =>
-    ids.some((id) => matchesIdGlob(id, pattern) || idsNamed([facts.inventory], 'workload', pattern).includes(id));
+    ids().some((id) => matchesIdGlob(id, pattern) || idsNamed([facts.inventory], 'workload', pattern).includes(id));
   return (
     policy.ownLimits.has(key) ||
     Object.entries(policy.limits.workloads ?? {}).some(([pattern, own]) => key in own && isNamed(pattern))

@@ -45,10 +45,12 @@ interface WaveScope {
   readonly guard: { readonly policy: Pick<Policy, 'limits'> };
 }
 
-export const stormFacts = (scope: WaveScope, plan: Plan) => ({
-  wave: waveOf(scope, plan),
-  stormIdOf: (id: IncidentId) => scope.knowledge.incidents.get(id)?.stormId,
-});
+export function stormFacts(scope: WaveScope, plan: Plan) {
+  const stormIdOf = (id: IncidentId) => scope.knowledge.incidents.get(id)?.stormId;
+  const repairInWavesOf = (part: Plan) =>
+    runsInWaves(scope.knowledge, part) ? `${stormIdOf(part.incidentId)} ${repairKeyOf(part)}` : undefined;
+  return { wave: waveOf(scope, plan), stormIdOf, repairInWavesOf };
+}
 
 /** Whether a plan was last denied because its wave was full, and that is still so. The plan then needs no review. */
 export function awaitsWave(scope: WaveScope, decision: Decision | null): boolean {

@@ -10,7 +10,7 @@ import {
   isBuiltInCause,
   type RankedCause,
 } from '../../model/incident.ts';
-import { causeTemplate } from '../../model/incidents/cause-title.ts';
+import { builtInCauseTitle } from '../../model/incidents/cause-title.ts';
 import { inOwnNames } from '../../model/incidents/own-names.ts';
 import type { Storm } from '../../model/incidents/storm.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -143,13 +143,7 @@ export function diagnosedTitle(
   if (!isBuiltInCause(cause.kind)) return named(cause.condition ? conditionTitle(cause.condition) : incident.title);
   const changes = blamed.slice(0, 1).filter(({ entity }) => isSameEntity(entity, cause.entity));
   if (blamesChange(cause) && changes.length > 0 && incident.trust !== 'pushed') return changeTitleOf(incident, changes);
-  return named(
-    statement('diagnosed-title', {
-      template: causeTemplate(cause.kind, cause),
-      entity: cause.entity.id,
-      trust: incident.trust === 'pushed' ? 'pushed' : null,
-    }),
-  );
+  return named(builtInCauseTitle(cause.kind, cause.entity.id, cause, incident.trust === 'pushed' ? 'pushed' : null));
 }
 
 /** A title has room for this many names of settings. */

@@ -43,7 +43,7 @@ export function stormRequestOf(
     atMs: nowMs,
     playbook: lead.plan.playbook,
     cause: lead.plan.cause,
-    summary: templated(pace, parts.length, firstWave, waveGrowth),
+    summary: parts.length === 1 ? lead.plan.summary : templated(pace, parts.length, firstWave, waveGrowth),
     parts: plans.map(({ decisionId, planHash }) => ({ decisionId, planHash })),
     steps: plans.flatMap((part) => part.steps.map((step) => ({ ...step, id: `${part.decisionId}/${step.id}` }))),
     checks: all(({ checks }) => checks),

@@ -13,7 +13,7 @@ trigger:
 checks:
   # A short partition looks the same; while it lasts, adding workers is cheaper than a drain.
   - node.downMs(target) >= 300000.0 || node.strandsWorkload(target)
-  - node.lostAlone(target)
+  - node.worthLeaving(target)
   - node.carries(target) >= 1.0
   - "!entity.held(target)"
 

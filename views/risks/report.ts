@@ -1,3 +1,4 @@
+import { isLossOfNodes } from '../../model/incident.ts';
 import { t } from '../../model/messages/language.ts';
 import type { Risk, RiskReport } from '../../model/simulation/risk.ts';
 import { durationText } from '../../model/text.ts';
@@ -40,7 +41,7 @@ function otherSections(report: RiskReport): { heading: string; lines: string[] }
 }
 
 /** A lost machine takes many services with it, and would always head the list with what its owner knows already. */
-const isOfMachines = ({ fault }: Risk): number => Number(fault === 'node-crash' || fault === 'zone-loss');
+const isOfMachines = ({ fault }: Risk): number => Number(isLossOfNodes(fault));
 
 /** An instance whose crash and hang both break an SLO is one weakness, which the worse of the two leads. */
 function weaknessesOf(risks: readonly Risk[]): { lead: string; lines: string[] }[] {

@@ -5,7 +5,7 @@ import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { lastExitOfStoppedInstance } from '../detectors/instance-state.ts';
 import { faultyDependencies } from '../health/dependencies.ts';
-import { lostDependencyOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
+import { lostNeighbourOf, quorumAwaitedBy } from '../incidents/symptoms.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
 import { servicesBehind } from '../services/service-graph.ts';
 import { isMemoryLeak } from './exhaustion-causes.ts';
@@ -82,7 +82,7 @@ function hang(context: DiagnosisContext, entity: EntityRef, instance: Instance |
       .signal(findRaisedSignal(context, entity, 'unreachable'), -4)
       .signal(findRaisedSignal(context, entity, 'crash-looping'), -5)
       .signal(
-        dependency?.signal ?? (hung && lostDependencyOf(entity.id, context.all, context.topology, context.nowMs)),
+        dependency?.signal ?? (hung && lostNeighbourOf(entity.id, context.all, context.topology, context.nowMs)),
         -4,
       )
       .signal(hung?.model === 'progress' ? quorumAwaitedBy(entity.id, context.all, context.topology) : undefined, -2)

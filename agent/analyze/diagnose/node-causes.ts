@@ -1,4 +1,5 @@
 import type { EntityRef } from '../../../model/entity.ts';
+import { someNamesOf } from '../../../model/plans/plan-title.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { statement } from '../../../model/statement.ts';
 import { findSeries } from '../../monitor/series-store.ts';
@@ -16,13 +17,19 @@ import {
 } from './hypothesis.ts';
 import { slowInstancesOn } from './slow-instances.ts';
 
+const namedNodesMax = 10;
+
 /** Hypotheses about a node or a zone. */
 export function nodeHypotheses(context: DiagnosisContext): Hypothesis[] {
+  const together = lostTogether(context);
   return nodeIds(context).flatMap((id) => {
     const node: EntityRef = { kind: 'node', id };
     return [
-      nodeCrash(context, node),
-      nodePartition(context, node),
+      ...[nodeCrash(context, node), nodePartition(context, node)].map(
+        (outage) =>
+          // It supports a crash and a partition alike.
+          outage.fact(together.ids.includes(id), 0.1, together.text).hypothesis,
+      ),
       slowNode(context, node),
       risingMetricHypothesis(context, node, 'disk-errors', 'disk.errors'),
       risingMetricHypothesis(context, node, 'packet-loss', 'network.errors', context.incident.entity.kind === 'zone'),
@@ -37,6 +44,13 @@ export function nodeHypotheses(context: DiagnosisContext): Hypothesis[] {
         ),
     ];
   });
+}
+
+/** The nodes of an incident that is about the whole cluster because they went down in several zones at once. */
+function lostTogether({ incident, own }: DiagnosisContext) {
+  const down = own.filter(({ kind }) => kind === 'node-down').map(({ entity }) => entity.id);
+  const ids = incident.entity.kind === 'cluster' && down.length > 1 ? down : [];
+  return { ids, text: statement('down-together', { count: ids.length, nodes: someNamesOf(ids, namedNodesMax) }) };
 }
 
 export function zoneHypotheses(context: DiagnosisContext): Hypothesis[] {
@@ -107,7 +121,7 @@ function nodeIds(context: DiagnosisContext): string[] {
   return [...new Set(ids)];
 }
 
-function nodeCrash(context: DiagnosisContext, node: EntityRef): Hypothesis {
+function nodeCrash(context: DiagnosisContext, node: EntityRef): HypothesisBuilder {
   const zone = context.incident.entity.kind === 'zone' || context.incident.entity.kind === 'site';
   const { ranThrough, ended } = processSurvival(context, node);
   return new HypothesisBuilder('node-crash', node)
@@ -117,7 +131,7 @@ function nodeCrash(context: DiagnosisContext, node: EntityRef): Hypothesis {
     .fact(isHeardOnlyByOutput(context, node), -1, statement('still-writing'))
     .fact(ended, 1, statement('ended-with-it'))
     .fact(zone, -4, statement('whole-place-down', { place: context.incident.entity.kind }))
-    .missing(!ranThrough && !ended, statement('see-processes', { of: node.id })).hypothesis;
+    .missing(!ranThrough && !ended, statement('see-processes', { of: node.id }));
 }
 
 /** Whether the node counts as down while a replica on it is still online in its group. */
@@ -164,7 +178,7 @@ function thermalShutdown(context: DiagnosisContext, node: EntityRef): Hypothesis
 }
 
 /** A partitioned node looks like a crashed one from outside, unless peers can still reach it. */
-function nodePartition(context: DiagnosisContext, node: EntityRef): Hypothesis {
+function nodePartition(context: DiagnosisContext, node: EntityRef): HypothesisBuilder {
   const hosted = context.topology.instancesOfNode.get(node.id) ?? [];
   const down = findRaisedOrClearedSignal(context, node, 'node-down');
   const isDown = findRaisedSignal(context, node, 'node-down') !== undefined;
@@ -179,7 +193,7 @@ function nodePartition(context: DiagnosisContext, node: EntityRef): Hypothesis {
     .fact(ranThrough, 4, statement('ran-on'))
     .fact(ended, -4, statement('ended-with-it'))
     .fact(whole, -4, statement('whole-place-unseen', { place: context.incident.entity.kind }))
-    .missing(true, statement('see-ping', { node: node.id })).hypothesis;
+    .missing(true, statement('see-ping', { node: node.id }));
 }
 
 /**

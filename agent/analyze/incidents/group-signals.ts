@@ -15,7 +15,7 @@ import {
   type Topology,
 } from '../../monitor/topology.ts';
 import { faultyDependencies } from '../health/dependencies.ts';
-import { effect, effectOn, isInstancesOwnFault, isLoadSignal, lostDependencyOf, quorumAwaitedBy } from './symptoms.ts';
+import { effect, effectOn, isInstancesOwnFault, isLoadSignal, lostNeighbourOf, quorumAwaitedBy } from './symptoms.ts';
 import { causeLateMs, onsetMsOf, sameOnsetMs } from './timing.ts';
 
 /** Signals that probably share one cause. `anchor` is the entity presumed to be at fault. */
@@ -122,7 +122,7 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
     : faultyDependencies(topology, [instance.workloadId], { signals: all, isDeclaredOnly: true });
   if (dependency?.signal !== undefined) return dependency.signal.entity;
   const mayWait = signal.metric?.startsWith('work.') || signalTraits[signal.kind].from === 'text';
-  const lost = mayWait ? lostDependencyOf(entity.id, all, topology, signal.sinceMs) : undefined;
+  const lost = mayWait ? lostNeighbourOf(entity.id, all, topology, signal.sinceMs) : undefined;
   if (lost !== undefined && lost.sinceMs <= signal.sinceMs + causeLateMs)
     return anchorOfNodeFault(lost.entity, all, topology);
   const node: EntityRef = { kind: 'node', id: instance.nodeId ?? '' };

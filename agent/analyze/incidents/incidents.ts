@@ -1,7 +1,7 @@
 import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { diagnosisConditions } from '../../../model/conditions/condition-lines.ts';
 import { type EntityRef, entityKey, type IncidentId } from '../../../model/entity.ts';
-import { type Diagnosis, type Incident, isHighSeverity } from '../../../model/incident.ts';
+import { type Diagnosis, type Incident, isHighSeverity, isLossOfNodes } from '../../../model/incident.ts';
 import type { Feedback } from '../../../model/incidents/feedback.ts';
 import { isDoubt, type Signal } from '../../../model/signal.ts';
 import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
@@ -343,8 +343,7 @@ function isDiagnosisDue({ incident, diagnosis, diagnosedAtMs, quietSinceMs }: Tr
   if (quietSinceMs === null) return incident.atMs === nowMs || nowMs - diagnosedAtMs >= diagnoseEveryMs;
   // Only a node's return shows whether its processes survived, and the signals clear at that same moment.
   const cause = diagnosis?.causes[0];
-  const isOutage = cause?.kind === 'node-crash' || cause?.kind === 'zone-loss';
-  return quietSinceMs === nowMs && isOutage && cause.condition === undefined;
+  return quietSinceMs === nowMs && isLossOfNodes(cause?.kind) && cause?.condition === undefined;
 }
 
 function diagnoseOpen(registry: IncidentRegistry, input: IncidentInput, topologyFor: TopologyOfSignals): Diagnosis[] {

@@ -5,8 +5,9 @@ import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { queueArrivalSurgeFactor } from '../../monitor/arrival-surge.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
-import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
+import { consumersOf, producersOf, queuesReadBy, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
+import { callersOf } from '../services/service-graph.ts';
 import { catchUpMs, sameOnsetMs } from './timing.ts';
 
 const loadMetrics: readonly Signal['metric'][] = ['cpu.utilization', 'work.completed', 'work.duration'];
@@ -111,10 +112,10 @@ export function haveArrivalsRisen(
 const reconnectMs = 60_000;
 
 /**
- * The signal that says why an instance is left without a workload that it depends on: all replicas of that are on nodes
- * that are down, or have only just been rescheduled.
+ * The signal that says why an instance is left without a workload that it depends on, or without any that sends it work: all
+ * replicas of that are on nodes that are down, or have only just been rescheduled.
  */
-export function lostDependencyOf(
+export function lostNeighbourOf(
   instanceId: string,
   signals: readonly Signal[],
   topology: Topology,
@@ -126,7 +127,22 @@ export function lostDependencyOf(
   const outageOf = ({ nodeId, state, startedAtMs }: Instance) =>
     down.find(({ entity }) => entity.id === nodeId) ??
     (state === 'starting' || atMs - (startedAtMs ?? 0) < reconnectMs ? down[0] : undefined);
-  return workloadsNeededBy(topology, instance.workloadId)
-    .map(({ id }) => (topology.instancesOfWorkload.get(id) ?? []).map(outageOf))
-    .find((outages) => outages.length > 0 && !outages.includes(undefined))?.[0];
+  const ofAll = <Item>(items: readonly Item[], reasonOf: (item: Item) => Signal | undefined) =>
+    items.length > 0 && items.every(reasonOf) ? reasonOf(items[0]!) : undefined;
+  const lossOf = (id: string) => ofAll(topology.instancesOfWorkload.get(id) ?? [], outageOf);
+  // The entry is set before the senders are followed, so that workloads that call each other end the search.
+  const reasons = new Map<string, Signal | undefined>();
+  const whyIdle = (id: string): Signal | undefined => {
+    if (reasons.has(id)) return reasons.get(id);
+    reasons.set(id, undefined);
+    const producers = queuesReadBy(topology, id).flatMap((queue) => producersOf(topology, queue.id));
+    const senders = [...callersOf(topology, id), ...producers.map((producer) => producer.id)];
+    const reason =
+      workloadsNeededBy(topology, id)
+        .map((needed) => lossOf(needed.id))
+        .find(Boolean) ?? ofAll(senders, (sender) => lossOf(sender) ?? whyIdle(sender));
+    reasons.set(id, reason);
+    return reason;
+  };
+  return whyIdle(instance.workloadId);
 }

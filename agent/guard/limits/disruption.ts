@@ -11,7 +11,7 @@ import { failedCheck, passedCheck } from '../check.ts';
 import { disruptionOf } from '../disruption.ts';
 import type { ClusterFacts } from '../facts.ts';
 import type { GuardContext } from '../guard-input.ts';
-import { onlyRestoresCapacity } from '../waivers.ts';
+import { isLimitWrittenInPolicy, onlyRestoresCapacity } from '../waivers.ts';
 import {
   disruptedRatioMax,
   leastHealthy,
@@ -19,9 +19,9 @@ import {
   lossesOf,
   type WorkloadLoss,
 } from '../workload-loss.ts';
+import { drainsOnlyLostNodes, plansBesideRepair } from './one-repair.ts';
 import { surgedWorkloadOf } from './prevention.ts';
 import { isDowntimeAllowed, patchKeepsReplicas, withDowntimeSetting, withPaceSetting } from './rollouts.ts';
-import { inFlightPlansInScope } from './scope.ts';
 
 /** Limits how many distinct targets this plan and all running plans may act on together. */
 export function checkTargetsAtOnce(context: GuardContext): GuardCheck {
@@ -29,15 +29,16 @@ export function checkTargetsAtOnce(context: GuardContext): GuardCheck {
   const own = purpose === 'undo' ? actions : plan.steps.map((step) => step.action);
   const isRecovery = onlyRestoresCapacity(context);
   // A plan that only restores lost capacity does not wait for plans that only page on-call.
-  const running = inFlightPlansInScope(context).filter((other) => !isRecovery || !isPageOnlyPlan(other));
+  const running = plansBesideRepair(context, 'targetsAtOnce').filter((other) => !isRecovery || !isPageOnlyPlan(other));
   // Other plans may begin while a renewal is only watched, and must not keep its temporary replica from being removed.
   const others = purpose === 'undo' && surgedWorkloadOf(plan, context.facts.inventory) ? [] : running;
   // A host being patched counts as one target, including its systemd units and their replica groups.
-  // So does a replica together with the temporary one that stands in for it.
-  const targetsOf = (its: Plan, steps: readonly ActionSpec[]) =>
-    isPatchPlan(its) || surgedWorkloadOf(its, context.facts.inventory)
-      ? [its.cause.entity]
-      : steps.map(({ target }) => target);
+  // So does a replica together with the temporary one that stands in for it, and by default so do nodes that were lost together.
+  const targetsOf = (its: Plan, steps: readonly ActionSpec[]) => {
+    if (isPatchPlan(its) || surgedWorkloadOf(its, context.facts.inventory)) return [its.cause.entity];
+    const areOne = drainsOnlyLostNodes(its, context.facts) && !isLimitWrittenInPolicy('targetsAtOnce', context);
+    return (areOne ? its.steps.slice(0, 1).map(({ action }) => action) : steps).map(({ target }) => target);
+  };
   const inFlight = others.flatMap((other) =>
     targetsOf(
       other,
@@ -150,7 +151,8 @@ export function checkFailureDomain(context: GuardContext): GuardCheck {
   const { actions, facts, policy, oneByOne } = context;
   const name = 'limits.oneFailureDomainAtATime';
   if (!policy.limits.oneFailureDomainAtATime) return passedCheck(name, statement('zones-not-limited'));
-  const inFlight = inFlightPlansInScope(context).flatMap(({ steps }) => steps.map(({ action }) => action));
+  const running = plansBesideRepair(context, 'oneFailureDomainAtATime');
+  const inFlight = running.flatMap(({ steps }) => steps.map(({ action }) => action));
   const takenInFlight = new Set(inFlight.flatMap((one) => disruptionOf(one, facts.inventory).instanceIds));
   const interrupted = new Set([
     ...takenInFlight,

@@ -1,7 +1,15 @@
-import { type ActionName, type ActionSpec, actionEntryOf, actionSets, isPagingAction } from '../../../model/actions.ts';
+import {
+  type ActionName,
+  type ActionSpec,
+  actionDoes,
+  actionEntryOf,
+  actionSets,
+  isPagingAction,
+} from '../../../model/actions.ts';
 import { exponentialBackoffMs } from '../../../model/backoff.ts';
 import { lazily } from '../../../model/collections/memoize.ts';
 import { type EntityKey, entityKey } from '../../../model/entity.ts';
+import { isLossOfNodes } from '../../../model/incident.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { isCapacityPlan, isPatchPlan } from '../../../model/plan.ts';
 import { capacityPlanKinds, patchPlanKinds } from '../../../model/plans/plan-kind.ts';
@@ -66,8 +74,8 @@ export function checkChangeBudgetPerCluster(context: GuardContext): GuardCheck {
   );
   const times = [...made.values()];
   const counted = new Set(made.keys());
-  const isNewChange = ({ decisionId, incidentId }: Plan, { name }: ActionSpec) => {
-    const key = repairOf({ decisionId, incidentId, name });
+  const isNewChange = ({ decisionId, incidentId, cause }: Plan, { name }: ActionSpec) => {
+    const key = repairOf({ decisionId, incidentId, name, cause: cause.kind });
     return key === undefined || (!counted.has(key) && counted.add(key));
   };
   const inFlight = inFlightSteps(context).filter(({ plan, action }) => isNewChange(plan, action)).length;
@@ -77,18 +85,22 @@ export function checkChangeBudgetPerCluster(context: GuardContext): GuardCheck {
   return passedCheck(name, statement('budget-left', { changes: times.length + inFlight + planned, ...perCluster }));
 }
 
-type Change = Pick<ActionHistoryEntry, 'decisionId' | 'incidentId' | 'name'>;
+type Change = Pick<ActionHistoryEntry, 'decisionId' | 'incidentId' | 'name' | 'cause'>;
 
 /**
  * A repair in waves is one change. Returns the key that its actions share: those of one name, in the first plan that uses it
  * on each fault of a storm. A repeat on the same fault, and a command that the model wrote, count by themselves.
+ * Under the default budget, the drains of one plan for lost nodes are one change too.
  */
-function stormRepairKeys({ facts: { history, stormIdOf } }: GuardContext): (change: Change) => string | undefined {
+function stormRepairKeys({ facts, policy }: GuardContext): (change: Change) => string | undefined {
+  const { history, stormIdOf } = facts;
   const firstDecisions = lazily(
     () =>
       new Map(history.toReversed().map(({ incidentId, name, decisionId }) => [`${incidentId} ${name}`, decisionId])),
   );
-  return ({ decisionId, incidentId, name }) => {
+  return ({ decisionId, incidentId, name, cause }) => {
+    if (actionDoes(name, 'node', 'evicts') && isLossOfNodes(cause) && !policy.ownLimits.has('changeBudget.perCluster'))
+      return `${decisionId} ${name}`;
     const stormId = incidentId ? stormIdOf?.(incidentId) : undefined;
     if (stormId === undefined || name === null || isWrittenAction(name)) return undefined;
     return (firstDecisions().get(`${incidentId} ${name}`) ?? decisionId) === decisionId

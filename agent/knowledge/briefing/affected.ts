@@ -6,9 +6,9 @@ import { type Statement, templated } from '../../../model/statement.ts';
 /** A page must fit a phone. The incident's own screen lists them all. */
 const namesMax = 10;
 
-/** Counts and names the workloads of a storm. Empty for any other incident. */
+/** Counts and names the workloads of a storm, and those of any incident that reaches more than a page can name. */
 export function affectedLines(incident: Incident | undefined): Statement[] {
   const { storm, workloadIds = [] } = incident ?? {};
-  if (storm === undefined || workloadIds.length === 0) return [];
+  if (workloadIds.length <= (storm === undefined ? namesMax : 0)) return [];
   return [templated(phrase('{0} workload(s): {1}'), workloadIds.length, someNamesOf(workloadIds, namesMax))];
 }

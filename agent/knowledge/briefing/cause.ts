@@ -2,7 +2,7 @@ import { settingsOf } from '../../../model/actions.ts';
 import type { DescribedChange } from '../../../model/changes/recorded-change.ts';
 import { conditionTitle } from '../../../model/conditions/condition-lines.ts';
 import { type Incident, isBuiltInCause, type RankedCause } from '../../../model/incident.ts';
-import { causeTemplate } from '../../../model/incidents/cause-title.ts';
+import { builtInCauseTitle } from '../../../model/incidents/cause-title.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
@@ -124,7 +124,6 @@ export function causeStatement(cause: RankedCause, incident?: Incident): Stateme
   const { kind, entity, condition } = cause;
   const isPredicted = incident?.title.code === 'will-run-out' || incident?.title.code === 'will-expire';
   if (isPredicted && kind === 'disk-fill') return incident.title;
-  if (isBuiltInCause(kind))
-    return statement('diagnosed-title', { template: causeTemplate(kind, cause), entity: entity.id, trust: null });
+  if (isBuiltInCause(kind)) return builtInCauseTitle(kind, entity.id, cause);
   return condition ? conditionTitle(condition) : statement('known-cause', { cause: kind, of: entity.id });
 }

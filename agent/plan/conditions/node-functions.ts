@@ -1,6 +1,6 @@
 import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { type Instance, isInstanceReady } from '../../../model/inventory.ts';
-import { nodesOfLostFailureDomain } from '../../monitor/lost-domain.ts';
+import { nodesOfLostFailureDomain, nodesWorthLeaving } from '../../monitor/lost-domain.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { type ConditionFunction, requireNode, requireTopology } from './condition-facts.ts';
 
@@ -11,6 +11,12 @@ export const downNodePlaybookFunctions: ConditionFunction[] = [
       'the node is down and not cordoned, alone or with its whole zone, while all other schedulable nodes are ready',
     call: (facts, entity) =>
       nodesOfLostFailureDomain(requireTopology(facts).inventory).has(requireNode(facts, entity.node).id),
+  },
+  {
+    signature: 'node.worthLeaving(Entity): bool',
+    means: 'the same, or it is down with others that together are at most a fifth of the schedulable nodes',
+    call: (facts, entity) =>
+      nodesWorthLeaving(requireTopology(facts).inventory).has(requireNode(facts, entity.node).id),
   },
   {
     signature: 'node.downMs(Entity): double',

@@ -43,7 +43,7 @@ export const playbookSelectors = {
   'mostly-there':
     "Workloads outside replica groups that have more than half of their replicas on the cause's node, up to `maxItems`",
   'nodes-down':
-    'The one node or zone that is down, where the cause is part of it: its nodes with movable instances, up to `maxItems`',
+    'The nodes that are down and have movable instances, if the cause is among them and `node.worthLeaving` holds, up to `maxItems`',
   'groups-led': 'The replica groups led by the cause, or by an instance on its node',
   outdated: "The last unhealthy instance of the cause's workload that runs an outdated version",
   oldest: "The longest-running instance of the cause's workload",

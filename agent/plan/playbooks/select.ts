@@ -4,7 +4,7 @@ import type { RankedCause } from '../../../model/incident.ts';
 import { type Instance, isInstanceReady, type WorkloadRole } from '../../../model/inventory.ts';
 import { leavesCordonedNode } from '../../../model/plans/state-after.ts';
 import { findMissingDependency, inSyncCountOf } from '../../monitor/dependencies.ts';
-import { nodesOfLostFailureDomain } from '../../monitor/lost-domain.ts';
+import { nodesWorthLeaving } from '../../monitor/lost-domain.ts';
 import { concurrentRestartsMax } from '../../monitor/shared-cause.ts';
 import type { Topology } from '../../monitor/topology.ts';
 import { consumersOf, producersOf, queuesReadBy, queuesWrittenBy } from '../../monitor/topology.ts';
@@ -139,11 +139,11 @@ function instancesIn(location: EntityRef, { inventory, nodes, instancesOfWorkloa
 }
 
 /**
- * If the location is part of a failed node or zone, returns all its down nodes. Those that held all of a workload's
+ * If the location is among the lost nodes, returns all of them. Those that held all of a workload's
  * replicas, or a replica group member, come first.
  */
 function nodesDown(location: EntityRef, topology: Topology): EntityRef[] {
-  const lost = nodesOfLostFailureDomain(topology.inventory);
+  const lost = nodesWorthLeaving(topology.inventory);
   const isLost = ({ nodeId }: Instance) => lost.has(nodeId ?? '');
   if (!instancesIn(location, topology).some(isLost)) return [];
   const urgency = ({ id, workloadId }: Instance) =>

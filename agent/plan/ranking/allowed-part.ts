@@ -2,6 +2,7 @@ import { type EntityKey, entityKey } from '../../../model/entity.ts';
 import { isPreparationStep, type Plan, type PlanStep } from '../../../model/plan.ts';
 import type { GuardCheck } from '../../../model/verdict.ts';
 import { type AgentStateForGuard, failedChecksOfPlan, isRecoveryPlan } from '../../guard/guard.ts';
+import { drainsOnlyLostNodes } from '../../guard/limits/one-repair.ts';
 import { actionHistory } from '../../knowledge/action-history.ts';
 import { inSyncCountOf } from '../../monitor/dependencies.ts';
 import { topologyOf } from '../../monitor/topology.ts';
@@ -29,7 +30,7 @@ export function allowedPlanSubset(
   if (new Set(whole.steps.map(keyOf)).size < 2 || whole.steps.some(isPreparationStep)) return whole;
   const { draft, without } = withoutBlocked(agent, whole, redraft, nowMs);
   const plan = asPlan(draft);
-  const isDivisible = isRecoveryPlan(agent, plan) || drainsOnlyDeadNodes(agent, plan);
+  const isDivisible = isRecoveryPlan(agent, plan) || drainsOnlyLostNodes(plan, { inventory: agent.monitor.inventory! });
   const only = isDivisible ? targetsThatFit(agent, plan, nowMs) : null;
   const part = only === null ? undefined : redraft({ without, only });
   if (part === undefined) return draft;
@@ -38,13 +39,6 @@ export function allowedPlanSubset(
   return leavesQuorumForLater(agent, part, draft)
     ? { ...part, verification: { ...part.verification, expect: runs } }
     : part;
-}
-
-function drainsOnlyDeadNodes({ monitor }: AgentStateForGuard, { steps }: Plan): boolean {
-  const { nodes } = topologyOf(monitor.inventory!);
-  return steps.every(
-    ({ action }) => action.name === 'node.drain' && nodes.get(action.target.id)?.state === 'not-ready',
-  );
 }
 
 const runs = ['instance.state(target) == "running" || instance.state(target) == "starting"'];

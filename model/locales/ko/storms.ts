@@ -5,6 +5,8 @@ export const stormTexts: Readonly<Record<string, string>> = {
   '{0} are affected by the loss of {1}': '{0}가 {1} 손실에 영향을 받습니다',
   '{0} are affected by a fault of their node {1}': '{0}가 노드 {1}의 장애에 영향을 받습니다',
   '{0} went wrong after they were changed together': '{0}가 함께 변경된 뒤 문제가 생겼습니다',
+  '{0} nodes went down, such as {1}': '{1} 등 노드 {0}개 다운',
+  '{0} nodes went down together: {1}': '노드 {0}개가 함께 다운됨: {1}',
   '{0} have the same fault': '{0}에 같은 장애가 있습니다',
   '{0}, such as: {1}': '{0}. 예: {1}',
   'the request of a storm runs only through its parts': '대규모 장애의 승인 요청은 그에 속한 계획으로만 실행됩니다',

@@ -80,6 +80,8 @@ export const causeMessages = {
   'whole-place-down': ({ place }: { place: string }) => t`its whole ${term(place)} is down`,
   'whole-place-unseen': ({ place }: { place: string }) => t`its whole ${term(place)} is unreachable`,
   'whole-zone-alike': () => t`its whole zone shows the same symptom`,
+  'down-together': ({ count, nodes }: { count: number; nodes: string }) =>
+    t`${count} nodes went down together: ${nodes}`,
   'nodes-down': ({ some, nodes, of }: Nodes) => t`${some} of ${nodes} nodes of ${of} are down`,
   'site-down': ({ some, nodes, of }: Nodes) =>
     t`${some} of ${nodes} nodes of ${of} are down, all behind the same network link`,

@@ -3,7 +3,7 @@ import { isAdvice } from '../../../agent/knowledge/briefing/next-step.ts';
 import { isRuledOutByModel } from '../../../agent/knowledge/model-answer.ts';
 import { blamesOwnRepair, namesOnlySymptom } from '../../../agent/knowledge/unproven-causes.ts';
 import type { Incident, RankedCause } from '../../../model/incident.ts';
-import { causeTemplate } from '../../../model/incidents/cause-title.ts';
+import { causeTitle } from '../../../model/incidents/cause-title.ts';
 import { draftedFaultHint } from '../../../model/logs/error-signatures.ts';
 import { inLanguage, translated } from '../../../model/messages/language.ts';
 import type { Plan } from '../../../model/plan.ts';
@@ -20,9 +20,9 @@ test('a service that has only gone quiet is not called the cause', () => {
 
 test('a kill at the memory limit is called a leak only if the usage grew', () => {
   const titleOf = (...ids: string[]) =>
-    causeTemplate('memory-leak', { evidenceFor: ids.map((signalId) => ({ signalId, text: '' })) });
-  expect(titleOf('killed-for-memory:instance/api-1')).toBe('* ran out of memory');
-  expect(titleOf('killed-for-memory:instance/api-1', 'trend-to-limit:instance/api-1')).toBe('* leaked memory');
+    causeTitle('memory-leak', 'api-1', undefined, { evidenceFor: ids.map((signalId) => ({ signalId, text: '' })) });
+  expect(titleOf('killed-for-memory:instance/api-1')).toBe('api-1 ran out of memory');
+  expect(titleOf('killed-for-memory:instance/api-1', 'trend-to-limit:instance/api-1')).toBe('api-1 leaked memory');
 });
 
 test("a drafted profile's fixed text is no next step, in whichever language it was written", () => {
