@@ -1,3 +1,4 @@
+import { affectedLines } from '../agent/knowledge/briefing/affected.ts';
 import { type BriefingQuestion, briefIncident, impactsMax } from '../agent/knowledge/briefing/briefing.ts';
 import { restartCaveatOf } from '../agent/knowledge/briefing/changes.ts';
 import { modelRiskLines } from '../agent/knowledge/briefing/model-lines.ts';
@@ -117,9 +118,17 @@ export function leadingBriefing(
   if (!incident) return null;
   const impacts = situation.impacts.filter(inApplicationOf(sources, incident));
   const own = situation.steps.filter(({ incidentId }) => incidentId === id);
+  const briefing = briefingOf(sources, incident, { impacts, steps: own, logLines: logLinesOf?.(incident.id) });
+  // One line counts the workloads of a storm, so their impacts are not listed again below the briefing.
+  const affected = affectedLines(incident, impactsMax).map(lineOf);
+  const countedIds = new Set(affected.length > 0 ? incident.workloadIds : []);
+  const stated = impacts.filter(({ entity }, index) => index < impactsMax || countedIds.has(entity.id));
   return {
-    ...briefingOf(sources, incident, { impacts, steps: own, logLines: logLinesOf?.(incident.id) }),
-    impactIndexes: impacts.slice(0, impactsMax).map((impact) => situation.impacts.indexOf(impact)),
+    ...briefing,
+    rows: briefing.rows.map((row) =>
+      row.key === 'impact' ? { ...row, lines: [...row.lines, ...renderForDisplay(affected)] } : row,
+    ),
+    impactIndexes: stated.map((impact) => situation.impacts.indexOf(impact)),
   };
 }
 
@@ -131,7 +140,8 @@ export function withActionAfterCause(briefing: Briefing): Briefing {
 
 /** For a screen whose headline states an impact with its extent, which the first row then need not repeat. */
 export function withoutHeadline(briefing: Briefing, { impacts, headline }: Situation): Briefing {
-  const stated = briefing.impactIndexes?.findIndex((index) => impacts[index]?.title === headline) ?? -1;
+  const stated =
+    briefing.impactIndexes?.slice(0, impactsMax).findIndex((index) => impacts[index]?.title === headline) ?? -1;
   const rest = (row: BriefingRow) => ({ ...row, lines: row.lines.filter((_, index) => index !== stated) });
   return { ...briefing, rows: briefing.rows.map((row) => (row.key === 'impact' ? rest(row) : row)) };
 }

@@ -11,6 +11,7 @@ import { requestApproval } from '../guard/approvals.ts';
 import { waveGrowth } from '../guard/waves.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
 import type { StormIncident } from '../knowledge/storms.ts';
+import { numberOfId } from '../knowledge/summaries.ts';
 
 /** A decision that waits for an approval. */
 export type Asking = Decision & { readonly approval: Approval; readonly verdict: Verdict };
@@ -31,7 +32,7 @@ export function stormRequestOf(
   }: { readonly decisionId: DecisionId; readonly firstWave: number; readonly nowMs: number },
 ): [Plan, Verdict, Approval] {
   const lead = parts.find(({ plan }) => plan.incidentId === storm.storm.leadId) ?? parts[0]!;
-  const plans = parts.map(({ plan }) => plan);
+  const plans = parts.map(({ plan }) => plan).sort((a, b) => numberOfId(a.incidentId) - numberOfId(b.incidentId));
   const all = (of: (plan: Plan) => readonly string[]) => [...new Set(plans.flatMap(of))].sort();
   const pace = phrase('{0} plans in waves: at most {1} at first, and {2} times as many after each wave that helps');
   const plan: Plan = {

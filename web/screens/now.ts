@@ -32,7 +32,7 @@ import {
   sectionHtml,
   type WebScreenProps,
 } from './screen.ts';
-import { situationHtml } from './situation.ts';
+import { foldedList, situationHtml } from './situation.ts';
 import { workHtml, workloadsHtml } from './work.ts';
 
 const rowsMax = 8;
@@ -137,11 +137,13 @@ function recentActions({ knowledge, nowMs }: WebScreenProps): Html | null {
   return rows.length === 0 ? null : html`${listHtml(rows, 'rows')}${omittedCountHtml(done, rowsMax)}`;
 }
 
+const objectivesMax = 8;
+
 function objectives({ status }: WebScreenProps): Html | null {
-  const rows = status.slos.map(({ sloId, good, budgetRatio, budgetUnknown }) => {
+  const missedFirst = status.slos.toSorted((a, b) => Number(b.good === false) - Number(a.good === false));
+  return foldedList('rows', missedFirst, objectivesMax, ({ sloId, good, budgetRatio, budgetUnknown }) => {
     const budget = budgetUnknown ? t`budget unknown` : t`${percentText(Math.max(0, budgetRatio))} of its budget left`;
     const text = good === null ? `${t`not measured`}, ${budget}` : budget;
     return html`<span>${sloId}</span><span class="state ${good && budgetRatio > 0 ? 'held' : 'other'}">${text}</span>`;
   });
-  return listHtml(rows, 'rows');
 }

@@ -79,7 +79,7 @@ export function briefingHtml(
   return html`${factsOf(true)}<div class="situation">${next}${work}${factsOf(false)}${isOnCard ? null : figure}${more}</div>`;
 }
 
-function foldedList<Item>(
+export function foldedList<Item>(
   kind: string,
   all: readonly Item[],
   openMax: number,

@@ -8,6 +8,7 @@ import { dated, datedEvidence } from '../dated-figures.ts';
 import { isRequestIncident } from '../incident-queries.ts';
 import { causeHeadline } from '../incident-title.ts';
 import type { Decision } from '../knowledge.ts';
+import { modelAnswerOf } from '../model-answer.ts';
 import { blamesOwnRepair } from '../unproven-causes.ts';
 import { faultCauseOf } from './cause.ts';
 import { manualRepairOf, recentStops, unblamedChangeLines, whatChanged } from './changes.ts';
@@ -135,11 +136,13 @@ function worstSymptoms(signals: readonly Signal[]): Signal[] {
 const signalText = ({ nowMs }: SummaryScope, { entity, explanation, atMs }: Signal): Statement =>
   statement('about', { what: entity.id, why: dated(explanation, atMs, nowMs) });
 
-/** The facts that the model cited for its cause, for a reader who may see them. */
-export const citedLines = ({ modelWordsOf }: SummaryScope, { id }: Incident): Statement[] =>
-  (modelWordsOf?.(id)?.evidence ?? []).map((fact) =>
-    verbatimStatement(fact.length > citedCharsMax ? `${fact.slice(0, citedCharsMax)}…` : fact),
-  );
+/** The facts that the model cited for its cause, for a reader who may see them. They say how long ago things were at that time. */
+export function citedLines({ knowledge, modelWordsOf, nowMs }: SummaryScope, { id }: Incident): Statement[] {
+  const answeredAtMs = modelAnswerOf(knowledge, id)?.atMs ?? nowMs;
+  return (modelWordsOf?.(id)?.evidence ?? [])
+    .map((fact) => verbatimStatement(fact.length > citedCharsMax ? `${fact.slice(0, citedCharsMax)}…` : fact))
+    .map((fact) => dated(fact, answeredAtMs, nowMs, false));
+}
 
 const citedCharsMax = 160;
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
+import { leadingBriefing, restOfSituation } from '../../../views/briefing.ts';
 import { buildSituation } from '../../../views/situation/situation.ts';
 import { testCondition } from '../faulty-cluster.ts';
 import { testCluster } from '../guard/fixture.ts';
@@ -23,6 +24,16 @@ test('crashes that begin together are one incident that counts and lists its wor
   expect(cluster.pages[0]).toContain('12 workload(s): w0, w1');
   const { steps, causes } = buildSituation({ knowledge: cluster.agent.knowledge, nowMs: cluster.nowMs });
   expect([steps.length, causes.length]).toEqual([1, 1]);
+});
+
+test('the overview counts the workloads of a storm in its briefing, and does not list them again', () => {
+  const { agent, nowMs } = new StormCluster(16, observing).crash(range(12)).run(120);
+  const sources = { knowledge: agent.knowledge, inventory: agent.monitor.inventory, nowMs };
+  const situation = buildSituation(sources);
+  const briefing = leadingBriefing(sources, situation)!;
+  expect(situation.impacts).toHaveLength(12);
+  expect(briefing.rows[0]!.lines.at(-1)!.text).toBe('12 workload(s): w0, w1, w10 and 9 more');
+  expect(restOfSituation(situation, briefing).impacts).toEqual([]);
 });
 
 test.each([
