@@ -22,18 +22,19 @@ function cpuMsOf(pid: string | number): number {
 }
 
 /**
- * Measures minutes with the commands and without them in turn.
+ * Measures periods with the commands and without them in turn.
  * @returns the median of each figure, in cores
  */
-export async function measureCommandCost({ agentPid, enginePids, setCommands, wait }: CostSetup, rounds: number) {
+export async function measureCommandCost(setup: CostSetup, rounds: number, measuredMs = minuteMs) {
+  const { agentPid, enginePids, setCommands, wait } = setup;
   const read = () => ({ agent: cpuMsOf(agentPid), engine: sum(enginePids.map(cpuMsOf)) });
   const coresIf = async (isOn: boolean) => {
     setCommands(isOn);
     await wait(settleMs);
     const before = read();
-    await wait(minuteMs);
+    await wait(measuredMs);
     const after = read();
-    return { agent: (after.agent - before.agent) / minuteMs, engine: (after.engine - before.engine) / minuteMs };
+    return { agent: (after.agent - before.agent) / measuredMs, engine: (after.engine - before.engine) / measuredMs };
   };
   const pairs: Record<'on' | 'off', { agent: number; engine: number }>[] = [];
   while (pairs.length < rounds) pairs.push({ on: await coresIf(true), off: await coresIf(false) });

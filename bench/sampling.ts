@@ -11,6 +11,8 @@ import { watchIdleContainers } from './idle-containers.ts';
 import { type BenchRow, goalRow } from './pair.ts';
 
 const coresPerContainer = 0.002;
+/** All samples are due when the emergency stop ends. A period that is shorter than their pause would miss the next ones. */
+const measuredMinutes = 4;
 const looks = ['processes', 'connections', 'space', 'growth', 'certificates'];
 
 /** @returns a function that says how many commands the engine has started in containers */
@@ -27,10 +29,10 @@ async function countCommands(opened: AsyncDisposableStack, socketPath: string): 
 }
 
 /**
- * Measures minutes with the sampling and without it in turn. The emergency stop turns it off.
- * @param rounds how many minutes of each are measured
+ * Measures periods with the sampling and without it in turn. The emergency stop turns it off.
+ * @param rounds how many periods of each are measured
  */
-export async function benchSampling(containers = 10, rounds = 3): Promise<BenchRow[]> {
+export async function benchSampling(containers = 10, rounds = 1): Promise<BenchRow[]> {
   await using opened = new AsyncDisposableStack();
   const { agent, enginePids, socketPath } = await watchIdleContainers(opened, containers, { looks });
   const commands = await countCommands(opened, socketPath);
@@ -51,11 +53,21 @@ export async function benchSampling(containers = 10, rounds = 3): Promise<BenchR
   };
   // The first minute also compiles the agent's code, and reads every container's settings.
   await sleep(minuteMs);
-  const cost = await measureCommandCost({ agentPid: agent.pid, enginePids, setCommands, wait }, rounds);
+  const cost = await measureCommandCost(
+    { agentPid: agent.pid, enginePids, setCommands, wait },
+    rounds,
+    measuredMinutes * minuteMs,
+  );
   if (samples === 0) throw new Error('no container was sampled');
   const goal = coresPerContainer * Math.max(10, containers);
   return [
     ...Object.entries(cost).map(([name, cores]) => goalRow(`sampling: ${name}`, 'cores', cores, goal, rounds)),
-    goalRow('sampling: commands for each container', 'a minute', samples / containers / rounds, 1, rounds),
+    goalRow(
+      'sampling: commands for each container',
+      'a minute',
+      samples / containers / rounds / measuredMinutes,
+      1,
+      rounds,
+    ),
   ];
 }
