@@ -1,5 +1,6 @@
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { redactText } from '../agent/knowledge/redact.ts';
+import { partsOf, runsInWaves } from '../agent/knowledge/storms.ts';
 import { addFindings } from '../investigate/incidents/page-findings.ts';
 import type { Notification } from '../model/alerts/paging.ts';
 import { inOwnNames } from '../model/incidents/own-names.ts';
@@ -19,7 +20,10 @@ const isFirstRecord = ({ atMs, raisedAtMs, deliveries }: Notification): boolean 
 /** No message is sent for the result of an approved repair, unless it needs a person. Whoever watches the output waits for it. */
 function resultOf(knowledge: Knowledge, outcome: Outcome, language: Language = 'en'): Announcement | null {
   const decision = knowledge.decisions.get(outcome.decisionId);
-  if (decision?.approval?.state !== 'approved' || decision.actions.size === 0) return null;
+  if (decision?.approval?.state !== 'approved') return null;
+  // The result of a storm's request stands for those of its plans.
+  const hasRun = [decision, ...partsOf(knowledge, decision.plan)].some(({ actions }) => actions.size > 0);
+  if (!hasRun || runsInWaves(knowledge, decision.plan)) return null;
   const { decisionId, incidentId, atMs, why } = outcome;
   const named = inOwnNames(planTitleOf(decision.plan), knowledge.incidents.get(incidentId)?.namePrefix);
   const title = templated('{0} {1} ({2})', decisionId, named, templated(outcomeLabelOf(outcome)));
