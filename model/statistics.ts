@@ -1,16 +1,12 @@
-/** A plain or typed array. */
-interface Numbers {
-  readonly length: number;
-  reduce(add: (total: number, value: number) => number, initial: number): number;
-}
-
 /** Adds from first to last. The order affects rounding, and so the simulator's state hash. */
-export function sum(values: Numbers): number {
-  return values.reduce((total, value) => total + value, 0);
+export function sum(values: ArrayLike<number>): number {
+  let total = 0;
+  for (let i = 0; i < values.length; i++) total += values[i]!;
+  return total;
 }
 
 /** NaN for an empty array. */
-export function mean(values: Numbers): number {
+export function mean(values: ArrayLike<number>): number {
   return sum(values) / values.length;
 }
 

@@ -24,42 +24,47 @@ export function advanceSimulatedCluster(
   growMemory(model, branch, scenario, fromMs);
   for (let n = 0; n < scenario.fills.length; n++) branch.freeBytes[n]! -= scenario.fills[n]!;
   recoverSlowInstances(model, branch, scenario, fromMs);
-  for (const [g] of model.groups.entries()) followLeader(model, branch, scenario, g, fromMs);
+  for (let g = 0; g < model.groups.length; g++) followLeader(model, branch, scenario, g, fromMs);
   if (fromMs >= scenario.packetLossEndsMs) branch.lossy.fill(0);
-  const paces = model.queues.map((_, q) => consumerCapacityOf(model, branch, scenario, q, fromMs));
-  const totalPace = (q: number) => model.queues[q]!.readers.reduce((sum, i) => sum + paces[q]!(i), 0);
+  const { capacities } = branch;
+  for (let q = 0; q < capacities.length; q++) setConsumerCapacities(model, branch, scenario, q, fromMs);
+  const totalPace = (q: number) => sum(capacities[q]!);
   const limits = throughputLimitsFromServices(
     model.services,
     (q) =>
       Math.min(totalPace(q), totalBacklog(branch.lanes[q]!) + scenario.arrivals[q]![step]! * branch.loadFactor[q]!),
     (i) => restOfStep(branch.upFromMs[i]!, fromMs, model.stepMs),
   );
-  for (const [q, pace] of paces.entries()) {
+  for (let q = 0; q < capacities.length; q++) {
     const limit = model.queues[q]!.limitPerStep ?? limits.get(q);
     const share = limit ? Math.min(1, limit / totalPace(q)) : (limit ?? 1);
-    flow(model, branch, scenario, q, step, (i) => pace(i) * share);
+    const ofQueue = capacities[q]!;
+    for (let rank = 0; rank < ofQueue.length; rank++) ofQueue[rank]! *= share;
+    flow(model, branch, scenario, q, step);
   }
 }
 
 /**
- * The number of items that each consumer of a queue could finish in this time step, if the services that it calls kept
- * up.
+ * Sets the number of items that each consumer of a queue could finish in this time step, if the services that it calls
+ * kept up.
  */
-function consumerCapacityOf(
+function setConsumerCapacities(
   model: FlowModel,
   branch: SimulatedClusterState,
   scenario: SampledScenario,
   q: number,
   fromMs: number,
-): (i: number) => number {
+): void {
   const queue = model.queues[q]!;
   const factor =
     branch.paused[q] === 1 ? 0 : queue.efficiency * scenario.capacity[q]! * openShare(model, branch, q, fromMs);
   const isLeaderLossy = queue.groups.some((g) => branch.lossy[branch.leader[g]!] === 1);
-  return (i) => {
+  for (let rank = 0; rank < queue.readers.length; rank++) {
+    const i = queue.readers[rank]!;
     const delivered = isLeaderLossy || branch.lossy[i] === 1 ? (model.instances[i]!.link?.share ?? 1) : 1;
-    return branch.perStep[i]! * workShare(model, branch, i, fromMs, scenario.unseen.stopsWorkers) * factor * delivered;
-  };
+    const share = workShare(model, branch, i, fromMs, scenario.unseen.stopsWorkers);
+    branch.capacities[q]![rank] = branch.perStep[i]! * share * factor * delivered;
+  }
 }
 
 /** A process that reaches its memory limit is killed, and stays down unless its engine restarts it. */
@@ -165,11 +170,23 @@ function workShare(
   needsAll: boolean,
 ): number {
   const { needs, mayNeed } = instances[i]!;
-  let share = restOfStep(branch.upFromMs[i]!, fromMs, stepMs);
-  for (const servers of needsAll && mayNeed ? [...needs, ...mayNeed] : needs) {
+  const { upFromMs } = branch;
+  const share = Math.min(restOfStep(upFromMs[i]!, fromMs, stepMs), servedShare(needs, upFromMs, fromMs, stepMs));
+  return needsAll && mayNeed ? Math.min(share, servedShare(mayNeed, upFromMs, fromMs, stepMs)) : share;
+}
+
+/** Fraction of the time step during which each of some dependencies has a server that is up. */
+export function servedShare(
+  dependencies: readonly (readonly number[])[],
+  upFromMs: Float64Array,
+  fromMs: number,
+  stepMs: number,
+): number {
+  let share = 1;
+  for (const servers of dependencies) {
     let firstUpMs = Number.POSITIVE_INFINITY;
     for (const server of servers) {
-      firstUpMs = Math.min(firstUpMs, branch.upFromMs[server] ?? firstUpMs);
+      firstUpMs = Math.min(firstUpMs, upFromMs[server] ?? firstUpMs);
       if (firstUpMs <= fromMs) break;
     }
     if (firstUpMs > fromMs) share = Math.min(share, restOfStep(firstUpMs, fromMs, stepMs));
@@ -186,12 +203,11 @@ function flow(
   scenario: SampledScenario,
   q: number,
   step: number,
-  capacityOf: (i: number) => number,
 ): void {
   const { stepMs, queues } = model;
   const queue = queues[q]!;
   const fromMs = step * stepMs;
-  const [hotFromMs, hotUntilMs] = scenario.hotKeyMs[q]!;
+  const { 0: hotFromMs, 1: hotUntilMs } = scenario.hotKeyMs[q]!;
   if (branch.untilDrained[q] === 1 && fromMs >= hotUntilMs && branch.ageMs[q]! < drainedMs) {
     branch.untilDrained[q] = 0;
     branch.loadFactor[q] = 1;
@@ -199,7 +215,7 @@ function flow(
   const arrived = scenario.arrivals[q]![step]! * branch.loadFactor[q]!;
   if (queue.partitions === null) {
     const rate = (scenario.rates[q]?.[step] ?? 0) * (branch.loadFactor[q] ?? 1);
-    const taken = takenFrom(model, branch, q, { arrived, rate }, queue.readers.map(capacityOf));
+    const taken = takenFrom(model, branch, q, arrived, rate);
     flowShared(branch, q, shareHeldByStuckConsumers(queue, branch, fromMs), arrived, taken, step);
   } else {
     const lanes = branch.lanes[q]!;
@@ -209,7 +225,7 @@ function flow(
     const isHot = queue.hotKey !== null && fromMs >= hotFromMs && fromMs < hotUntilMs;
     const ofHotKey = isHot ? arrived * queue.hotKey.share : 0;
     const toEach = (arrived - ofHotKey) / lanes.waiting.length;
-    advancePartitionBacklogs(lanes, step, toEach, (rank) => capacityOf(queue.readers[rank]!), ofHotKey);
+    advancePartitionBacklogs(lanes, step, toEach, (rank) => branch.capacities[q]![rank]!, ofHotKey);
   }
   const oldestMs = oldestBacklogAgeMs(branch.lanes[q]!, step, stepMs) * scenario.ages[q]!;
   branch.ageMs[q] = Math.max(queue.restAgeMs, oldestMs + Math.min(oldestMs, scenario.unseenAgeMs[q]!));
@@ -220,12 +236,16 @@ function takenFrom(
   { queues, stepMs }: FlowModel,
   branch: SimulatedClusterState,
   q: number,
-  { arrived, rate }: { arrived: number; rate: number },
-  capacities: readonly number[],
+  arrived: number,
+  rate: number,
 ): number {
-  const [pool, state, lanes, capacity] = [queues[q]?.pool, branch.pools[q], branch.lanes[q], sum(capacities)];
-  if (!pool || !state || !lanes) return capacity;
-  const [waiting, slots] = [totalBacklog(lanes), pool.slotsEach * capacities.filter((each) => each > 0).length];
+  const capacities = branch.capacities[q]!;
+  const capacity = sum(capacities);
+  const pool = queues[q]?.pool;
+  const state = branch.pools[q];
+  if (!pool || !state) return capacity;
+  const waiting = totalBacklog(branch.lanes[q]!);
+  const slots = pool.slotsEach * capacities.filter((each) => each > 0).length;
   if (isPlayedByTask(pool)) return startTasks(state, { waiting, arrived, slots, capacity });
   state.station = steadyStation({ waiting, arrived: rate, slots, capacity }, stepMs);
   return capacity;
@@ -243,7 +263,7 @@ function flowShared(
   taken: number,
   step: number,
 ): void {
-  const [open, held] = branch.lanes[q]!.waiting as [SimulatedBacklog, SimulatedBacklog];
+  const { 0: open, 1: held } = branch.lanes[q]!.waiting as [SimulatedBacklog, SimulatedBacklog];
   if (share === 0 && held.total > 0) moveBacklog(held, open);
   addToBacklog(held, backlogHistorySteps + step, arrived * share);
   addToBacklog(open, backlogHistorySteps + step, arrived * (1 - share));

@@ -17,6 +17,8 @@ export interface SimulatedBacklog {
   arrived: number[];
   left: number[];
   head: number;
+  /** One past the newest step in which anything has arrived. */
+  tail: number;
   total: number;
   /** The length of a step before the rehearsal began, in steps. */
   stretch: number;
@@ -29,7 +31,7 @@ let zeros: number[] = [];
 /** An empty backlog with capacity for arrivals in the next `steps` steps. */
 export function emptyBacklog(steps: number): SimulatedBacklog {
   const length = backlogHistorySteps + steps;
-  return { length, arrived: unallocated, left: unallocated, head: length, total: 0, stretch: 1 };
+  return { length, arrived: unallocated, left: unallocated, head: length, tail: 0, total: 0, stretch: 1 };
 }
 
 export function addToBacklog(backlog: SimulatedBacklog, step: number, count: number): void {
@@ -44,6 +46,7 @@ export function addToBacklog(backlog: SimulatedBacklog, step: number, count: num
   backlog.left[step]! += count;
   backlog.total += count;
   if (step < backlog.head) backlog.head = step;
+  if (step >= backlog.tail) backlog.tail = step + 1;
 }
 
 /** Adds messages that arrived evenly over the last `ageMs`. */
@@ -70,7 +73,7 @@ export function takeFromBacklog(backlog: SimulatedBacklog, count: number): void 
   let remaining = Math.min(count, backlog.total);
   backlog.total -= remaining;
   // Also skips steps with no arrivals, so that `head` is always a step with messages left.
-  while (backlog.head < backlog.length && (remaining > epsilon || backlog.left[backlog.head]! <= epsilon)) {
+  while (backlog.head < backlog.tail && (remaining > epsilon || backlog.left[backlog.head]! <= epsilon)) {
     const taken = Math.min(remaining, backlog.left[backlog.head]!);
     remaining -= taken;
     backlog.left[backlog.head]! -= taken;
@@ -78,6 +81,7 @@ export function takeFromBacklog(backlog: SimulatedBacklog, count: number): void 
     backlog.left[backlog.head] = 0;
     backlog.head++;
   }
+  if (backlog.head >= backlog.tail) backlog.head = backlog.length;
   if (backlog.total <= epsilon) backlog.total = 0;
 }
 
@@ -90,7 +94,7 @@ export function backlogAgeMs(backlog: SimulatedBacklog, step: number, stepMs: nu
 }
 
 export function moveBacklog(from: SimulatedBacklog, to: SimulatedBacklog): void {
-  for (let s = from.head; s < from.length; s++) addToBacklog(to, s, from.left[s]!);
+  for (let s = from.head; s < from.tail; s++) addToBacklog(to, s, from.left[s]!);
   to.stretch = Math.max(to.stretch, from.stretch);
   clearBacklog(from);
 }

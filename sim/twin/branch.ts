@@ -33,6 +33,8 @@ export interface SimulatedClusterState {
   readonly lanes: readonly PartitionBacklogs[];
   readonly pools: readonly (PoolState | undefined)[];
   readonly ageMs: Float64Array;
+  /** For each queue, what each of its consumers can finish in the current time step. Reused in every step. */
+  readonly capacities: readonly number[][];
 }
 
 export function createSimulatedClusterState(
@@ -41,30 +43,33 @@ export function createSimulatedClusterState(
   steps: number,
 ): SimulatedClusterState {
   const { instances, queues, groups, nodes } = model;
-  const upFromMs = Float64Array.from(instances, (one, i) =>
-    one.works ? 0 : one.state === 'starting' ? scenario.startMs[i]! : scenario.backMs[i]!,
+  const upFromMs = new Float64Array(
+    instances.map((one, i) => (one.works ? 0 : one.state === 'starting' ? scenario.startMs[i]! : scenario.backMs[i]!)),
   );
-  const holdsUntilMs = Float64Array.from(instances, (one) => {
-    if (one.holdsMessages) return scenario.handoverMs;
-    return one.works || !ownsPartitions(model, one) ? -1 : scenario.sessionMs - one.silentMs;
-  });
+  const holdsUntilMs = new Float64Array(
+    instances.map((one) => {
+      if (one.holdsMessages) return scenario.handoverMs;
+      return one.works || !ownsPartitions(model, one) ? -1 : scenario.sessionMs - one.silentMs;
+    }),
+  );
   return {
     upFromMs,
-    perStep: Float64Array.from(instances, (one) => one.perStep),
-    lossy: Uint8Array.from(instances, (one) => (one.isLossy ? 1 : 0)),
-    memory: Float64Array.from(instances, (one) => one.memoryBytes),
-    growth: Float64Array.from(scenario.growth),
+    perStep: new Float64Array(instances.map((one) => one.perStep)),
+    lossy: new Uint8Array(instances.map((one) => (one.isLossy ? 1 : 0))),
+    memory: new Float64Array(instances.map((one) => one.memoryBytes)),
+    growth: scenario.growth.slice(),
     holdsUntilMs,
-    leader: Int32Array.from(groups, (group) => group.leader),
-    servesFromMs: Float64Array.from(groups, (group, i) => (group.leader === -1 ? scenario.failoverMs[i]! : 0)),
-    paused: Uint8Array.from(queues, (queue) => (queue.paused ? 1 : 0)),
-    stuckFromMs: Float64Array.from(queues, (queue) => queue.stuckFromMs),
+    leader: new Int32Array(groups.map((group) => group.leader)),
+    servesFromMs: new Float64Array(groups.map((group, i) => (group.leader === -1 ? scenario.failoverMs[i]! : 0))),
+    paused: new Uint8Array(queues.map((queue) => (queue.paused ? 1 : 0))),
+    stuckFromMs: new Float64Array(queues.map((queue) => queue.stuckFromMs)),
     loadFactor: new Float64Array(queues.length).fill(1),
     untilDrained: new Uint8Array(queues.length),
-    freeBytes: Float64Array.from(nodes, (node) => node.freeBytes),
+    freeBytes: new Float64Array(nodes.map((node) => node.freeBytes)),
     lanes: queues.map((queue) => initialLanes(model, queue, holdsUntilMs, steps)),
     pools: queues.map((queue, q) => initialPool(model, queue, scenario.poolSeeds[q])),
-    ageMs: Float64Array.from(queues, (queue) => queue.ageMs),
+    ageMs: new Float64Array(queues.map((queue) => queue.ageMs)),
+    capacities: queues.map(({ readers }) => readers.map(() => Number.NaN)),
   };
 }
 

@@ -4,7 +4,7 @@ import { type Statement, statement } from '../../model/statement.ts';
 import { median } from '../../model/statistics.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { estimateInstanceCapacity, type InstanceCapacity, isStuckConsumer, msWithoutProgress } from './capacity.ts';
-import { callPathOf } from './dependencies.ts';
+import { callPathOf, membersOf } from './dependencies.ts';
 import { observedFailoverDurations } from './failover.ts';
 import type {
   FlowModel,
@@ -106,9 +106,7 @@ function asPoolMember(
     holdsMessages: false,
     // The measured speed already shows what a dependency that is down does to it.
     needs: worker.needs.filter((servers) => servers.some((i) => all[i]!.works)),
-    mayNeed: unseenOutagesOf(worker.workloadId).map((id) =>
-      all.flatMap(({ workloadId }, i) => (workloadId === id ? i : [])),
-    ),
+    mayNeed: unseenOutagesOf(worker.workloadId).map((id) => membersOf(all, id)),
     retriedShare: 0,
     perStep: pool.doneEach,
     healthyPerStep: pool.healthyEach,
@@ -207,9 +205,11 @@ function neededBy({ edges, instances }: Inventory): ReadonlyMap<string, readonly
   const calls = edges.filter(
     ({ kind, from, to }) => kind === 'depends-on' && from.kind === 'workload' && to.kind === 'workload',
   );
-  const serversOf = (id: string) => [...instances.keys()].filter((i) => instances[i]!.workloadId === id);
   return new Map(
-    [...Map.groupBy(calls, ({ from }) => from.id)].map(([id, own]) => [id, own.map(({ to }) => serversOf(to.id))]),
+    [...Map.groupBy(calls, ({ from }) => from.id)].map(([id, own]) => [
+      id,
+      own.map(({ to }) => membersOf(instances, to.id)),
+    ]),
   );
 }
 

@@ -1,5 +1,6 @@
 import type { ActionSpec } from '../../model/actions.ts';
 import { edgesFrom } from '../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityRef } from '../../model/entity.ts';
 import { type Inventory, isInstanceReady } from '../../model/inventory.ts';
 import { median } from '../../model/statistics.ts';
@@ -46,3 +47,13 @@ export function removesReplicas({ workloads }: Inventory, action: ActionSpec): b
   if (action.name !== 'workload.scale') return action.name === 'instance.stop';
   return action.params.to < (workloads.find(({ id }) => id === action.target.id)?.desired ?? 0);
 }
+
+type Members = readonly { readonly workloadId: string }[];
+
+const placesByWorkload = memoizeWeak((instances: Members) =>
+  Map.groupBy(instances.keys(), (i) => instances[i]!.workloadId),
+);
+
+/** The places of a workload's replicas in a list of instances. */
+export const membersOf = (instances: Members, workloadId: string): readonly number[] =>
+  placesByWorkload(instances).get(workloadId) ?? [];

@@ -228,12 +228,12 @@ function simulate(
     for (let queue = 0; queue < before.length; queue++) before[queue] = branch.ageMs[queue]!;
     autoscale(model, branch, scenario, step * model.stepMs);
     advanceSimulatedCluster(model, branch, scenario, step);
-    const bad =
-      model.slos.reduce((sum, slo) => sum + lostShare(branch, slo, before[slo.queue]!), 0) +
-      model.requests.reduce(
-        (sum, slo) => sum + violatedShare(slo, branch, step * model.stepMs, model.stepMs, scenario),
-        0,
-      );
+    let ofQueues = 0;
+    for (const slo of model.slos) ofQueues += lostShare(branch, slo, before[slo.queue]!);
+    let ofRequests = 0;
+    for (const slo of model.requests)
+      ofRequests += violatedShare(slo, branch, step * model.stepMs, model.stepMs, scenario);
+    const bad = ofQueues + ofRequests;
     if (bad > 0) badUntil = step;
     lost += bad * model.stepMs;
     lostMs[step] =

@@ -2,9 +2,16 @@ import type { ActionSpec } from '../../model/actions.ts';
 import type { ClusterSnapshot } from '../../model/simulation/cluster-snapshot.ts';
 import { type Statement, statement } from '../../model/statement.ts';
 import { requestMetrics, type Slo } from '../../model/telemetry/slo.ts';
-import { restOfStep } from './advance.ts';
+import { restOfStep, servedShare } from './advance.ts';
 import type { SimulatedClusterState } from './branch.ts';
-import { callPathOf, isHeldByDependency, isWorkloadDown, removesReplicas, workloadOfTarget } from './dependencies.ts';
+import {
+  callPathOf,
+  isHeldByDependency,
+  isWorkloadDown,
+  membersOf,
+  removesReplicas,
+  workloadOfTarget,
+} from './dependencies.ts';
 import type { FlowModel, TwinRequestSlo } from './flow-model.ts';
 import { TwinMetricHistory } from './history.ts';
 import { breaksChain, measureHop } from './request-chain.ts';
@@ -39,9 +46,6 @@ interface Scope {
   readonly history: TwinMetricHistory;
 }
 
-const membersOf = ({ instances }: FlowModel, id: string): number[] =>
-  [...instances.keys()].filter((i) => instances[i]!.workloadId === id);
-
 function modelRequestSlo(scope: Scope, slo: Slo, actions: readonly ActionSpec[]): TwinRequestSlo | null {
   const { model, snapshot, history } = scope;
   const { inventory } = model;
@@ -51,7 +55,8 @@ function modelRequestSlo(scope: Scope, slo: Slo, actions: readonly ActionSpec[])
   const isDoubted = (id: string) => isMet && id !== slo.entity.id && hasJustGoneDown(snapshot, history, id);
   // A dependency that is down while requests succeed is not needed.
   const path = callPathOf(inventory, slo.entity.id).filter(
-    (id) => membersOf(model, id).length > 0 && (id === slo.entity.id || !isMet || !isDown(id) || isDoubted(id)),
+    (id) =>
+      membersOf(model.instances, id).length > 0 && (id === slo.entity.id || !isMet || !isDown(id) || isDoubted(id)),
   );
   const own = actions.filter(({ target }) => path.includes(workloadOfTarget(inventory, target) ?? ''));
   // How much room the replicas have left is unknown.
@@ -62,8 +67,8 @@ function modelRequestSlo(scope: Scope, slo: Slo, actions: readonly ActionSpec[])
     value,
     hops,
     isTargeted: own.length > 0,
-    needs: path.filter((id) => !isDoubted(id)).map((id) => membersOf(model, id)),
-    mayNeed: path.filter(isDoubted).map((id) => membersOf(model, id)),
+    needs: path.filter((id) => !isDoubted(id)).map((id) => membersOf(model.instances, id)),
+    mayNeed: path.filter(isDoubted).map((id) => membersOf(model.instances, id)),
     lags: isMet && path.some(isDown),
     fault: null,
   };
@@ -84,7 +89,7 @@ function faultOf(
   const [action] = actions;
   const id = action && workloadOfTarget(model.inventory, action.target);
   if (action === undefined || id === undefined) return lasting;
-  const servers = membersOf(model, id);
+  const servers = membersOf(model.instances, id);
   const endsWith = (freshMin: number, assumption: Statement) => ({ servers, freshMin, assumption });
   const deployedStep = snapshot.changes?.findLast(
     ({ kind, workloadId }) => kind === 'deployed' && workloadId === id,
@@ -136,15 +141,19 @@ export function violatedShare(
   stepMs: number,
   { timeoutMs, unseen }: SampledScenario,
 ): number {
-  const { fault, hops, lags } = request;
+  const { fault, lags } = request;
   if (lags && fromMs + stepMs <= unseen.forMs) return 0;
-  const needs = unseen.stopsRequests ? [...request.needs, ...request.mayNeed] : request.needs;
-  if (hops.length > 0 && breaksChain(request, (i) => (upFromMs[i] ?? 0) <= fromMs + stepMs / 2, timeoutMs)) return 1;
-  const timesOf = (servers: readonly number[]) => servers.map((i) => upFromMs[i]!);
-  const servedFromMs = Math.max(0, ...needs.map((servers) => Math.min(...timesOf(servers))));
-  // An instance that has run all along is up from 0.
-  const fresh = timesOf(fault?.servers ?? []).filter((atMs) => atMs > 0);
-  const curedFromMs =
-    fault === null ? 0 : (fresh.sort((a, b) => a - b)[fault.freshMin - 1] ?? Number.POSITIVE_INFINITY);
-  return 1 - restOfStep(Math.max(servedFromMs, curedFromMs), fromMs, stepMs);
+  if (request.hops.length > 0 && breaksChain(request, upFromMs, fromMs + stepMs / 2, timeoutMs)) return 1;
+  const served = servedShare(request.needs, upFromMs, fromMs, stepMs);
+  const maybeServed = unseen.stopsRequests ? servedShare(request.mayNeed, upFromMs, fromMs, stepMs) : 1;
+  const cured = fault === null ? 1 : restOfStep(curedFromMs(fault, upFromMs), fromMs, stepMs);
+  return 1 - Math.min(served, maybeServed, cured);
+}
+
+/** When enough fresh instances are up to end a fault. An instance that has run all along is up from 0. */
+function curedFromMs({ servers, freshMin }: NonNullable<TwinRequestSlo['fault']>, upFromMs: Float64Array): number {
+  const freshMs: number[] = [];
+  for (const i of servers) if (upFromMs[i]! > 0) freshMs.push(upFromMs[i]!);
+  if (freshMs.length < freshMin) return Number.POSITIVE_INFINITY;
+  return freshMs.sort((a, b) => a - b)[freshMin - 1] ?? Number.POSITIVE_INFINITY;
 }
