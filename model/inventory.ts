@@ -23,6 +23,7 @@ import type { EngineLayout } from './cluster/layout.ts';
 import type { ManagedTopic } from './cluster/managed-topic.ts';
 import type { WorkloadRole } from './cluster/membership.ts';
 import type { TopologyEdge } from './cluster/topology-edge.ts';
+import { memoizeWeak } from './collections/memoize.ts';
 import type { Condition } from './conditions/condition.ts';
 import type { EngineCondition } from './conditions/engine-condition.ts';
 import type { ClusterId, EntityRef } from './entity.ts';
@@ -406,5 +407,8 @@ export function isInstanceReady({ state, ready, networkAttached }: Instance): bo
  */
 export const onlyRuntimeManaged = <Item extends { readonly engineOwned?: true }>(
   items: readonly Item[],
-): readonly Item[] =>
-  items.some(({ engineOwned }) => engineOwned) ? items.filter(({ engineOwned }) => !engineOwned) : items;
+): readonly Item[] => runtimeManagedAmong(items) as readonly Item[];
+
+const runtimeManagedAmong = memoizeWeak((items: readonly { readonly engineOwned?: true }[]) =>
+  items.some(({ engineOwned }) => engineOwned) ? items.filter(({ engineOwned }) => !engineOwned) : items,
+);

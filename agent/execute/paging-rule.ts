@@ -24,6 +24,7 @@ import { decisionsFor } from '../knowledge/cures.ts';
 import { isIncidentStillUnhealthy, isMutedOrSilenced } from '../knowledge/incident-queries.ts';
 import type { Knowledge } from '../knowledge/knowledge.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
+import { eventsAbout } from '../monitor/event-queues.ts';
 import { hasEngine, type Monitor } from '../monitor/monitor.ts';
 import { isHeldBackByModel } from '../plan/model/hold-back.ts';
 import type { Planner } from '../plan/planner-state.ts';
@@ -123,7 +124,7 @@ function isMinorAndLeftAlone(scope: PagingRuleScope, incident: Incident, nowMs: 
   const isPatchBeingVerified = incident.decisionIds
     .flatMap((id) => knowledge.decisions.get(id) ?? [])
     .some(({ plan, actions, outcome }) => plan.verification.repairs && actions.size > 0 && outcome === null);
-  const isOperatorActive = monitor.events.some(
+  const isOperatorActive = eventsAbout(monitor, incident.entity.id).some(
     ({ name, entity, observedAtMs }) =>
       name === 'person.acted' &&
       isSameEntity(entity, incident.entity) &&

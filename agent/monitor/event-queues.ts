@@ -1,6 +1,21 @@
 import type { ClusterEvent, SecurityObservation, TrustLevel } from '../../model/observation.ts';
 import type { InstanceCountBaseline } from './instance-count-baseline.ts';
 
+const eventIndexes = new WeakMap<readonly ClusterEvent[], { length: number; byId: Map<string, ClusterEvent[]> }>();
+
+/** The events of the entities with an id, whatever their kind, oldest first. */
+export function eventsAbout(
+  { events }: { readonly events: readonly ClusterEvent[] },
+  id: string,
+): readonly ClusterEvent[] {
+  let index = eventIndexes.get(events);
+  if (index?.length !== events.length) {
+    index = { length: events.length, byId: Map.groupBy(events, ({ entity }) => entity.id) };
+    eventIndexes.set(events, index);
+  }
+  return index.byId.get(id) ?? [];
+}
+
 export function addClusterEvent(
   monitor: { events: ClusterEvent[]; baseline: InstanceCountBaseline },
   event: ClusterEvent,
@@ -8,6 +23,8 @@ export function addClusterEvent(
   let at = monitor.events.length;
   while (at > 0 && monitor.events[at - 1]!.observedAtMs > event.observedAtMs) at -= 1;
   monitor.events.splice(at, 0, event);
+  // The length alone would not show this event if another has expired.
+  eventIndexes.delete(monitor.events);
   if (event.name === 'instance.removed') monitor.baseline.remove(event.entity.id, event.observedAtMs);
 }
 

@@ -14,6 +14,7 @@ import type { EventName } from '../../../model/observation.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import { isReplicaCatchingUp } from '../../monitor/catching-up.ts';
+import { eventsAbout } from '../../monitor/event-queues.ts';
 import { indexInventory, isInInventory } from '../../monitor/inventory-index.ts';
 import { startTimeOf } from '../../monitor/start-time.ts';
 import type { Topology } from '../../monitor/topology.ts';
@@ -225,8 +226,8 @@ function instanceFinding(
 
 /** Returns when the engine last reported this event for the instance; null if it did not. */
 function lastEventMs(context: AnalysisContext, instanceId: string, name: EventName): number | null {
-  const event = context.monitor.events.findLast(
-    (e) => e.name === name && e.entity.kind === 'instance' && e.entity.id === instanceId,
+  const event = eventsAbout(context.monitor, instanceId).findLast(
+    (e) => e.name === name && e.entity.kind === 'instance',
   );
   return event?.observedAtMs ?? null;
 }

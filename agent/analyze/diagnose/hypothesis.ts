@@ -4,9 +4,11 @@ import type { CauseKind, Incident } from '../../../model/incident.ts';
 import type { ClusterEvent, EventName } from '../../../model/observation.ts';
 import type { ConditionSignal, Signal, SignalKind } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
+import { eventsAbout } from '../../monitor/event-queues.ts';
 import { changeShowsWithinMs } from '../incidents/timing.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { rolloutsOf } from '../services/symptoms.ts';
+import { signalsAbout } from '../signals/signal-index.ts';
 
 /** The inputs available to a diagnosis rule. */
 export interface DiagnosisContext extends ServiceScope {
@@ -81,14 +83,10 @@ export function hypothesisConfidence(hypothesis: Hypothesis): number {
 export const wasWorkloadChanged = (context: DiagnosisContext, id: string, overMs = changeShowsWithinMs): boolean =>
   rolloutsOf(context, id).some(({ observedAtMs }) => context.nowMs - observedAtMs <= overMs);
 
-const byEntityId = memoizeWeak((signals: readonly Signal[]) => Map.groupBy(signals, ({ entity }) => entity.id));
-
 type SignalQuery = [entity: EntityRef, kind: SignalKind, metric?: string];
 
 function findAmong(signals: readonly Signal[], [entity, kind, metric]: SignalQuery): Signal | undefined {
-  const matches = (s: Signal) =>
-    s.kind === kind && s.entity.kind === entity.kind && (metric === undefined || s.metric === metric);
-  return byEntityId(signals).get(entity.id)?.find(matches);
+  return signalsAbout(signals, entity).find((s) => s.kind === kind && (metric === undefined || s.metric === metric));
 }
 
 export const findRaisedSignal = ({ all }: DiagnosisContext, ...query: SignalQuery) => findAmong(all, query);
@@ -114,11 +112,7 @@ export function findRecentEvent(
   name: EventName,
   withinMs: number,
 ): ClusterEvent | undefined {
-  return context.monitor.events.findLast(
-    (e) =>
-      e.name === name &&
-      e.entity.kind === entity.kind &&
-      e.entity.id === entity.id &&
-      context.nowMs - e.observedAtMs <= withinMs,
+  return eventsAbout(context.monitor, entity.id).findLast(
+    (e) => e.name === name && e.entity.kind === entity.kind && context.nowMs - e.observedAtMs <= withinMs,
   );
 }

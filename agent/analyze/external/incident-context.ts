@@ -69,7 +69,8 @@ export function recordIncidentContexts(
       now.changes.length + now.alertIds.length === 0 && now.silence === null && !now.suspects && !now.ownAction;
     if (known === undefined ? !isEmpty : fingerprint(known) !== fingerprint(now)) log.note(now);
   }
-  for (const id of reports.seen.keys()) if (open.every((incident) => incident.id !== id)) reports.seen.delete(id);
+  const openIds = new Set(open.map(({ id }) => id));
+  for (const id of reports.seen.keys()) if (!openIds.has(id)) reports.seen.delete(id);
 }
 
 type NearnessOf = (entity: EntityRef) => IncidentProximity;

@@ -1,3 +1,4 @@
+import { edgesFrom, edgesTo } from '../../../model/cluster/topology-edge.ts';
 import { type EntityKey, type EntityRef, entityKey } from '../../../model/entity.ts';
 import type { IncidentProximity } from '../../../model/incidents/incident-context.ts';
 import { consumersOf, producersOf, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
@@ -39,11 +40,12 @@ function neighboursOf({ kind, id }: EntityRef, topology: Topology): EntityKey[] 
     );
   if (kind === 'queue') return ofQueue(id);
   if (kind === 'replica-group') return membersOf(id);
-  const workloads = entityAndAncestors({ kind, id }, topology).filter((key) => key.startsWith('workload/'));
-  return topology.inventory.edges.flatMap(({ from, to }): EntityKey[] => {
-    const ends = [entityKey(from), entityKey(to)];
-    return ends.some((end) => workloads.includes(end)) ? ends : [];
-  });
+  const { edges } = topology.inventory;
+  return entityAndAncestors({ kind, id }, topology)
+    .filter((key) => key.startsWith('workload/'))
+    .map((key): EntityRef => ({ kind: 'workload', id: key.slice('workload/'.length) }))
+    .flatMap((workload) => [...edgesFrom(edges, workload), ...edgesTo(edges, workload)])
+    .flatMap(({ from, to }) => [entityKey(from), entityKey(to)]);
 }
 
 /**

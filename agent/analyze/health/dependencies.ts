@@ -4,11 +4,12 @@ import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
 import { workloadsNeededBy } from '../../monitor/dependencies.ts';
-import type { Topology } from '../../monitor/topology.ts';
+import { replicasOf, type Topology } from '../../monitor/topology.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { servicesBehind, withAllCallees } from '../services/service-graph.ts';
 import { isOutage } from '../services/symptoms.ts';
 import { unreachedUntilMs } from '../services/unanswered.ts';
+import { signalsAbout } from '../signals/signal-index.ts';
 
 /** What the caller trusts to show a fault. Only what is given counts. */
 export interface FaultEvidence {
@@ -32,6 +33,13 @@ const declaredBy = memoizeWeakById((topology: Topology, id) =>
   workloadsNeededBy(topology, id).map((needed) => needed.id),
 );
 
+function firstCriticalSignalOf(topology: Topology, workloadId: string, signals: readonly Signal[]): Signal | undefined {
+  return replicasOf(topology, [{ id: workloadId }])
+    .flatMap(({ id }) => signalsAbout(signals, { kind: 'instance', id }))
+    .filter(({ severity }) => severity === 'critical')
+    .sort((a, b) => signals.indexOf(a) - signals.indexOf(b))[0];
+}
+
 /** The workloads at fault among those that these wait for: by the order of their signals, or else the nearest first. */
 export function faultyDependencies(
   topology: Topology,
@@ -46,10 +54,7 @@ export function faultyDependencies(
   return ids
     .map((id) => ({
       id,
-      signal: signals.find(
-        ({ severity, entity }) =>
-          severity === 'critical' && entity.kind === 'instance' && topology.instances.get(entity.id)?.workloadId === id,
-      ),
+      signal: firstCriticalSignalOf(topology, id, signals),
       measured: measure?.(id) ?? null,
     }))
     .filter(({ id, signal, measured }) => signal !== undefined || measured !== null || blamedIds.includes(id))

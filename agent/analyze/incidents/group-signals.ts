@@ -1,6 +1,8 @@
 import { edgesFrom, edgesTo } from '../../../model/cluster/topology-edge.ts';
+import { InvertedIndex } from '../../../model/collections/inverted-index.ts';
 import type { ReportedCondition } from '../../../model/conditions/condition.ts';
 import { type EntityRef, entityKey } from '../../../model/entity.ts';
+import type { Instance } from '../../../model/inventory.ts';
 import { isMemoryUsage } from '../../../model/prediction/resource.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
 import { type Signal, type SignalKind, signalTraits } from '../../../model/signal.ts';
@@ -15,6 +17,7 @@ import {
   type Topology,
 } from '../../monitor/topology.ts';
 import { faultyDependencies } from '../health/dependencies.ts';
+import { signalsAbout, signalsOfKind } from '../signals/signal-index.ts';
 import { effect, effectOn, isInstancesOwnFault, isLoadSignal, lostNeighbourOf, quorumAwaitedBy } from './symptoms.ts';
 import { causeLateMs, onsetMsOf, sameOnsetMs } from './timing.ts';
 
@@ -64,6 +67,7 @@ export function groupSignals(
     const group = groups.get(key) ?? { anchor, signals: [] };
     groups.set(key, group);
     group.signals.push(signal);
+    return group;
   };
   const downstream: Signal[] = [];
   const waiting = new Map<Signal, Signal>();
@@ -79,14 +83,17 @@ export function groupSignals(
   // Handle queue signals last, so that they can join the group of the replicas or job that the queue depends on.
   const rankOf = ({ entity }: Signal) => ['job', 'replica-group'].indexOf(entity.kind);
   downstream.sort((a, b) => rankOf(b) - rankOf(a));
+  const byInstance = new InvertedIndex<SignalGroup>();
+  const index = (group: SignalGroup) => byInstance.add(group, instanceIdsAt(group, topology));
+  if (downstream.length > 0) groups.forEach(index);
   for (const signal of downstream) {
     // A queue's signals are stages of one symptom, so they are all judged by its beginning.
-    const stages = downstream.filter(({ entity }) => entity.kind === 'queue' && entity.id === signal.entity.id);
+    const stages = signalsAbout(downstream, { kind: 'queue', id: signal.entity.id });
     const first = { ...signal, sinceMs: Math.min(signal.sinceMs, ...stages.map(({ sinceMs }) => sinceMs)) };
     const effectMin = [first, ...stages].some((one) => changes?.hasOwnCause(one)) ? effect.likely : effect.possible;
-    const timely = [...groups.values()].filter((group) => canCause(group, signal));
+    const timely = byInstance.find(upstreamOf(signal.entity, topology)).filter((group) => canCause(group, signal));
     const cause = causeOf(first, timely, topology, effectMin) ?? groupOfConsumerJob(signal, groups.values(), topology);
-    if (cause === null) put(signal.entity, signal);
+    if (cause === null) index(put(signal.entity, signal));
     else cause.signals.push(signal);
   }
   for (const [signal, quorum] of waiting)
@@ -141,18 +148,16 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
 /** Whether the signal is about the load of one of several instances on a node that are slower than their peers. */
 function isSlowWithNeighbours(nodeId: string, signal: Signal, all: readonly Signal[], topology: Topology): boolean {
   if (!isLoadSignal(signal) || topology.nodes.size < 2) return false;
-  const isSlowHere = ({ kind, metric, entity }: Signal) =>
-    kind === 'peer-outlier' && metric === 'work.duration' && topology.instances.get(entity.id)?.nodeId === nodeId;
-  return all.filter(isSlowHere).length >= 2;
+  const isSlowHere = ({ metric, entity }: Signal) =>
+    metric === 'work.duration' && topology.instances.get(entity.id)?.nodeId === nodeId;
+  return signalsOfKind(all, 'peer-outlier').filter(isSlowHere).length >= 2;
 }
 
 /** Whether a node has a fault that may affect an instance. A filling disk does not affect a stateless instance. */
 function hasNodeFault(node: EntityRef, signal: Signal, all: readonly Signal[], keepsData: boolean): boolean {
   const isInProcess = isMemoryUsage(signal.metric) || signal.kind === 'data-frozen';
-  return all.some(
+  return signalsAbout(all, node).some(
     (s) =>
-      s.entity.kind === 'node' &&
-      s.entity.id === node.id &&
       s.severity !== 'info' &&
       // An instance that was down long before its node degraded has a fault of its own.
       (s.kind === 'node-down' || !signalTraits[signal.kind].instance || s.sinceMs <= signal.sinceMs + sameOnsetMs) &&
@@ -169,13 +174,11 @@ function areAllInstancesAffected(nodeId: string, signal: Signal, all: readonly S
   // What runs out is the instance's own limit, whatever its neighbours show.
   if (exhaustionOfSignal(signal) !== undefined && isMemoryUsage(signal.metric)) return false;
   return hosted.every((instance) =>
-    all.some(
+    signalsAbout(all, { kind: 'instance', id: instance.id }).some(
       (s) =>
         // New log templates or lost samples on several instances are no evidence of a node fault.
         s.kind !== 'log-new' &&
         s.kind !== 'data-stale' &&
-        s.entity.kind === 'instance' &&
-        s.entity.id === instance.id &&
         hasSimilarOnset(s, signal) &&
         // Nor is another kind of fault that the neighbour shares with its replicas on other nodes.
         (isAlike(s.kind, signal.kind) || workloadIfMostAffected(s, all, topology, instance.workloadId) === null),
@@ -193,7 +196,7 @@ const lostTogetherMin = 3;
 /** Attributes a node fault to its zone, to the cluster if many scattered nodes failed together, or else to the node. */
 function anchorOfNodeFault(node: EntityRef, all: readonly Signal[], topology: Topology): EntityRef {
   const zone = zoneIfAllAffected(node, all, topology);
-  const down = all.filter(({ kind }) => kind === 'node-down');
+  const down = signalsOfKind(all, 'node-down');
   const own = down.find(({ entity }) => entity.id === node.id);
   if (zone !== null || own === undefined || down.length < lostTogetherMin) return zone ?? node;
   const isInLostZone = ({ entity }: Signal) => zoneIfAllAffected(entity, down, topology) !== null;
@@ -207,10 +210,10 @@ function zoneIfAllAffected(node: EntityRef, all: readonly Signal[], topology: To
   const zoneId = topology.nodes.get(node.id)?.zoneId;
   const members = zoneId === undefined ? [] : (topology.nodesOfZone.get(zoneId) ?? []);
   if (members.length < 2 || topology.nodesOfZone.size < 2) return null;
-  const faultsOf = (id: string) =>
-    new Set(all.filter((s) => s.entity.kind === 'node' && s.entity.id === id).map((s) => `${s.kind} ${s.metric}`));
-  const shared = members.map((member) => faultsOf(member.id)).reduce((a, b) => a.intersection(b), faultsOf(node.id));
-  if (shared.size === 0) return null;
+  const faultsOf = (id: string) => signalsAbout(all, { kind: 'node', id });
+  const isShared = ({ kind, metric }: Signal) =>
+    members.every(({ id }) => faultsOf(id).some((other) => other.kind === kind && other.metric === metric));
+  if (!faultsOf(node.id).some(isShared)) return null;
   return edgeSiteIfAllDown(zoneId!, all, topology) ?? { kind: 'zone', id: zoneId! };
 }
 
@@ -220,7 +223,7 @@ function edgeSiteIfAllDown(zoneId: string, all: readonly Signal[], topology: Top
   const siteId = zones.find((zone) => zone.id === zoneId)?.siteId;
   const site = sites.find((one) => one.id === siteId);
   if (site?.kind !== 'edge' || sites.length < 2) return null;
-  const isDown = (id: string) => all.some((s) => s.kind === 'node-down' && s.entity.id === id);
+  const isDown = (id: string) => signalsOfKind(all, 'node-down').some((s) => s.entity.id === id);
   const nodes = nodesIn(topology, { kind: 'site', id: site.id });
   return nodes.every((node) => isDown(node.id)) ? { kind: 'site', id: site.id } : null;
 }
@@ -232,7 +235,7 @@ function edgeSiteIfAllDown(zoneId: string, all: readonly Signal[], topology: Top
 function widestStaleScope(entity: EntityRef, all: readonly Signal[], topology: Topology): EntityRef {
   const { inventory } = topology;
   const staleIds = new Set(
-    all.flatMap((s) => (s.kind === 'data-stale' && s.entity.kind === 'instance' ? s.entity.id : [])),
+    signalsOfKind(all, 'data-stale').flatMap(({ entity }) => (entity.kind === 'instance' ? entity.id : [])),
   );
   const running = inventory.instances.filter((instance) => instance.state === 'running');
   const isBlind = (members: typeof running) => {
@@ -266,15 +269,9 @@ function workloadIfMostAffected(
   if (members.length < (signalTraits[signal.kind].instance === undefined ? 3 : 2)) return null;
   // Replicas that grow alike reach the threshold one after another.
   if (exhaustionOfSignal(signal)?.peersAlike) return { kind: 'workload', id: workloadId };
-  const ids = new Set(members.map((member) => member.id));
-  const alike = all.filter(
-    (s) =>
-      s.entity.kind === 'instance' &&
-      ids.has(s.entity.id) &&
-      hasSimilarOnset(s, signal) &&
-      isAlike(s.kind, signal.kind),
-  );
-  const count = new Set(alike.map((s) => s.entity.id)).size;
+  const isAffected = ({ id }: Instance) =>
+    signalsAbout(all, { kind: 'instance', id }).some((s) => hasSimilarOnset(s, signal) && isAlike(s.kind, signal.kind));
+  const count = members.filter(isAffected).length;
   // Two pending instances are enough to blame the workload, because pending instances usually share one cause.
   const isShared = signal.kind === 'pending' ? count > 1 : count / members.length >= workloadWideRatio;
   return isShared ? { kind: 'workload', id: workloadId } : null;
@@ -284,20 +281,21 @@ function isAlike(a: SignalKind, b: SignalKind): boolean {
   return a === b || (signalTraits[a].instance !== undefined && signalTraits[b].instance !== undefined);
 }
 
-/** Finds the group that explains a downstream signal best: by its effect, then by how closely the signal followed it. */
+/** The instances that a group's fault lies in. For the whole cluster, those are the ones on its lost nodes. */
+function instanceIdsAt({ anchor, signals }: SignalGroup, topology: Topology): string[] {
+  const locations =
+    anchor.kind === 'cluster' ? signals.flatMap(({ kind, entity }) => (kind === 'node-down' ? entity : [])) : [anchor];
+  return locations.flatMap((location) => instanceIdsIn(location, topology));
+}
+
+/** Finds the upstream group that explains a signal best: by its effect, then by how closely the signal followed it. */
 function causeOf(
   signal: Signal,
   groups: readonly SignalGroup[],
   topology: Topology,
   effectMin: number,
 ): SignalGroup | null {
-  const upstream = upstreamOf(signal.entity, topology);
-  const anchorsOf = ({ anchor, signals }: SignalGroup) =>
-    anchor.kind === 'cluster' ? signals.flatMap(({ kind, entity }) => (kind === 'node-down' ? entity : [])) : [anchor];
-  const candidates = groups.filter((group) =>
-    anchorsOf(group).some((location) => touches(location, upstream, topology)),
-  );
-  const ranked = candidates
+  const ranked = groups
     .map((group) => ({
       group,
       effect: effectOn(signal, group.signals, topology),

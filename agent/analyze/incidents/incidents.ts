@@ -40,6 +40,7 @@ import {
 import { diagnoseIncident } from './diagnose-incident.ts';
 import { isSourceStaleSignal, type SignalGroup } from './group-signals.ts';
 import { updateHarm } from './harm-clock.ts';
+import { IncidentIndex } from './incident-index.ts';
 import { type IncidentRegistry, type TrackedIncident, trackIncident } from './incident-registry.ts';
 import { expireJoinedSignals, joinTrustedIncident, signalsJoinedTo } from './join-pushed.ts';
 import { splitBySubject } from './keep-subjects.ts';
@@ -103,18 +104,23 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   const isAccepted = (signal: Signal) => input.isAccepted?.(signal) === true || isOutdated(signal);
   const unaccepted = input.signals.filter((signal) => !isAccepted(signal));
   const found = unaccepted.filter((signal) => !isDoubt(signal));
+  let index = new IncidentIndex(registry);
   const groups = groupSignalsByTrust(found, topologyFor, input.monitor)
     .flatMap(splitAlerts)
-    .flatMap((group) => splitBySubject(registry, group, input.nowMs))
+    .flatMap((group) => splitBySubject(index, group, input.nowMs))
     .flatMap((group) => splitByResource(registry, group, scope.topology));
   for (const group of groups) {
     const topology = topologyFor(group.signals);
-    const sharing = incidentsOfGroup(registry, group, input.nowMs);
+    const sharing = incidentsOfGroup(registry, index, group, input.nowMs);
     const joined = isMeasuredGroup(group)
       ? null
       : joinTrustedIncident(registry, group, sharing, { topology, journalledIds: before, ...input });
-    over.push(...(joined ?? []));
-    if (joined !== null) continue;
+    if (joined !== null) {
+      over.push(...joined);
+      // A join may have given an incident the id and the place of another.
+      index = new IncidentIndex(registry);
+      continue;
+    }
     const isRollout =
       group.anchor.kind === 'queue' &&
       group.lead === undefined &&
@@ -130,9 +136,11 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
     const explaining = held[0] ?? (isAlertGroup(group) ? undefined : incidentExplaining(registry, group, topology));
     const isApart = isRollout && explaining !== undefined && isOlderOutage(explaining, group);
     const one = (isApart ? undefined : explaining) ?? openIncident(registry, group, input.nowMs, number++);
-    if (isLeftOfSymptoms(one, group, input.nowMs)) continue;
-    over.push(...absorbGroup(registry, one, group, held.slice(1), input.nowMs));
-    one.incident = refreshIncident(one, group, { topology, groups, scope, signals: input.signals });
+    if (!isLeftOfSymptoms(one, group, input.nowMs)) {
+      over.push(...absorbGroup(registry, one, group, held.slice(1), input.nowMs));
+      one.incident = refreshIncident(one, group, { topology, groups, scope, signals: input.signals });
+    }
+    index.update(one);
   }
   over.push(...correlateDoubts(registry, scope, unaccepted, input.excused, number));
   over.push(...resolveRecoveredIncidents(registry, { ...input, isAccepted }));
@@ -210,7 +218,12 @@ function hasIncidentChanged(before: Incident | undefined, now: Incident): boolea
  * Returns the open incidents that a signal group belongs to, oldest first. An incident matches if it shares a signal or
  * the entity with the group.
  */
-function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs: number): TrackedIncident[] {
+function incidentsOfGroup(
+  { cases }: IncidentRegistry,
+  index: IncidentIndex,
+  group: SignalGroup,
+  nowMs: number,
+): TrackedIncident[] {
   const key = entityKey(group.anchor);
   const isApart = group.lead?.loss !== undefined || group.signals.every(isSourceStaleSignal);
   const isSourceStaleIncident = ({ signals }: TrackedIncident) =>
@@ -221,15 +234,15 @@ function incidentsOfGroup(registry: IncidentRegistry, group: SignalGroup, nowMs:
     incident.pendingRecovery !== undefined && signals.values().every(isAnomalySignal);
   const intrusion = group.lead?.security?.intrusion;
   const isAlike = ({ signals }: TrackedIncident) => signals.values().map(intrusionIdOf).next().value === intrusion;
-  const open = [...registry.cases.values()];
-  if (intrusion !== undefined) return open.filter(isAlike);
+  if (intrusion !== undefined) return [...cases.values()].filter(isAlike);
   // A blind spot that spreads must not take over the incident of a fault within it.
   const isWideBlindSpot = group.anchor.kind !== 'instance' && isOnlyLostTelemetry(group.signals);
   const isFaultWithin = ({ incident, signals }: TrackedIncident) =>
     isWideBlindSpot && incident.entity.kind === 'instance' && !isOnlyLostTelemetry(signals.values());
   const mayHold = (one: TrackedIncident) =>
     isAlike(one) && !isFaultWithin(one) && !hasOtherResource(one, group) && isOfSameTier(one.incident, group);
-  return open.filter(
+  // A loss may continue one that has other signals.
+  return (group.lead?.loss ? [...cases.values()] : index.near(group)).filter(
     (one) =>
       (group.signals.some((signal) => one.signals.has(signal.id)) ||
         continuesLoss(one, group, nowMs) ||

@@ -5,21 +5,24 @@ import { isOnlyLostTelemetry } from '../../knowledge/blind-spots.ts';
 import { diagnosedCause, isFault } from './by-cause.ts';
 import { isOfSameTier } from './by-trust.ts';
 import { isConsequence, type SignalGroup } from './group-signals.ts';
-import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
+import type { IncidentIndex } from './incident-index.ts';
+import type { TrackedIncident } from './incident-registry.ts';
 import { sameOnsetMs } from './timing.ts';
 
 /**
  * Signals are grouped anew on every tick, so what is left of one fault can land in the group of another, such as that
  * of a neighbour on its node. Gives those signals back to their incident, which would otherwise change its subject.
  */
-export function splitBySubject({ cases }: IncidentRegistry, group: SignalGroup, nowMs: number): SignalGroup[] {
+export function splitBySubject(incidents: IncidentIndex, group: SignalGroup, nowMs: number): SignalGroup[] {
   if (group.lead !== undefined || group.symptoms !== undefined || isOnlyLostTelemetry(group.signals)) return [group];
-  const owners = [...cases.values()].filter(
-    (tracked) =>
-      hasSettledSubject(tracked, nowMs) &&
-      isOfSameTier(tracked.incident, group) &&
-      group.signals.some((signal) => !isConsequence(signal) && tracked.signals.has(signal.id)),
-  );
+  const owners = incidents
+    .near(group)
+    .filter(
+      (tracked) =>
+        hasSettledSubject(tracked, nowMs) &&
+        isOfSameTier(tracked.incident, group) &&
+        group.signals.some((signal) => !isConsequence(signal) && tracked.signals.has(signal.id)),
+    );
   const [first] = owners;
   if (first === undefined) return [group];
   const ownerOf = ({ id }: Signal) => owners.find(({ signals }) => signals.has(id));

@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { minuteMs } from '../../../model/time.ts';
+import { eventsAbout } from '../../monitor/event-queues.ts';
 import type { Monitor } from '../../monitor/monitor.ts';
 import { findSeries, lastSampleValue } from '../../monitor/series-store.ts';
 import { consumersOf, type Topology } from '../../monitor/topology.ts';
@@ -17,14 +18,11 @@ const noise = { slowerFactor: 1.1, addedErrorRatio: 0.01 };
 const rollouts = ['workload.deployed', 'config.changed'];
 
 /** The workload's newest change of these kinds that came shortly before the signal. */
-function changeBefore({ sinceMs }: Signal, workloadId: string, { events }: Monitor, names: readonly string[]) {
+function changeBefore({ sinceMs }: Signal, workloadId: string, monitor: Monitor, names: readonly string[]) {
   // Events are read, because the signal `changed` keeps the time of the first change in an hour.
-  return events.findLast(
-    ({ name, entity, observedAtMs }) =>
-      entity.id === workloadId &&
-      names.includes(name) &&
-      sinceMs >= observedAtMs &&
-      sinceMs - observedAtMs <= changeShowsWithinMs,
+  return eventsAbout(monitor, workloadId).findLast(
+    ({ name, observedAtMs }) =>
+      names.includes(name) && sinceMs >= observedAtMs && sinceMs - observedAtMs <= changeShowsWithinMs,
   );
 }
 

@@ -1,5 +1,5 @@
 import { conditionTitle } from '../../../model/conditions/condition-lines.ts';
-import { type EntityKind, type EntityRef, entityKey } from '../../../model/entity.ts';
+import { type EntityKind, type EntityRef, entityKey, isSameEntity } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { exhaustionOfSignal, exhaustionTitle, isExhaustionTitle } from '../../../model/prediction/signal.ts';
 import { isConditionSignal, mostSevereSignal } from '../../../model/signal.ts';
@@ -32,13 +32,14 @@ export function subjectOf(
     return JSON.stringify(predicted) === JSON.stringify(old.title) ? old : { entity: old.entity, title: predicted };
   if (isExhaustionTitle(old.title) && group.signals.some(({ kind }) => kind === 'killed-for-memory'))
     return { entity: group.anchor, title: titleOf(group.anchor, group) };
+  if (entityKey(old.entity) === entityKey(group.anchor)) return old;
   // Do not move the incident to a narrower entity: anything still unhealthy after the cause is gone is only a symptom.
   const stays =
     old.title.code === 'condition-title' ? !isOutageSignalGroup(group) : !outranks(group, old.entity, groups);
   const wasSymptom = group.symptoms?.some(({ entity }) => entityKey(entity) === entityKey(old.entity));
   // The backlog that a broken stage leaves behind does not take over its incident.
   const isBacklog = old.title.code === 'stage-cause' && group.anchor.kind === 'queue';
-  if (((stays || isBacklog) && !wasSymptom) || entityKey(old.entity) === entityKey(group.anchor)) return old;
+  if ((stays || isBacklog) && !wasSymptom) return old;
   return { entity: group.anchor, title: titleOf(group.anchor, group) };
 }
 
@@ -59,7 +60,7 @@ function outranks({ anchor, signals }: SignalGroup, entity: EntityRef, groups: r
   const isOnlyBusy = signals.every((signal) => signal.entity.kind === 'queue' || signal.metric === 'cpu.utilization');
   if (broader !== 0) return broader > 0 && !isOnlyBusy;
   const isOutage = signals.some((signal) => signal.severity === 'critical' && signal.entity.kind !== 'queue');
-  return (isOutage || anchor.kind === 'job') && !groups.some((other) => entityKey(other.anchor) === entityKey(entity));
+  return (isOutage || anchor.kind === 'job') && !groups.some((other) => isSameEntity(other.anchor, entity));
 }
 
 /** Builds the title from the entity and its most severe signal. */

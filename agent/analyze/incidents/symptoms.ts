@@ -8,6 +8,7 @@ import type { Monitor } from '../../monitor/monitor.ts';
 import { consumersOf, producersOf, queuesReadBy, replicaGroupsOfQueue, type Topology } from '../../monitor/topology.ts';
 import { promptInjectionDetectorName } from '../detectors/log-anomalies.ts';
 import { callersOf } from '../services/service-graph.ts';
+import { signalsAbout, signalsOfKind } from '../signals/signal-index.ts';
 import { catchUpMs, sameOnsetMs } from './timing.ts';
 
 const loadMetrics: readonly Signal['metric'][] = ['cpu.utilization', 'work.completed', 'work.duration'];
@@ -67,16 +68,16 @@ export function quorumsLostThrough(fault: readonly Signal[], raised: readonly Si
     )
     .flatMap(({ entity }) => topology.groupsOfInstance.get(entity.id) ?? []);
   if (groups.length === 0) return [];
-  return raised.filter(
-    ({ kind, severity, entity }) =>
-      kind === 'quorum-at-risk' && severity === 'critical' && groups.some(({ id }) => id === entity.id),
-  );
+  return lostQuorumsAmong(raised).filter(({ entity }) => groups.some(({ id }) => id === entity.id));
 }
+
+const lostQuorumsAmong = (raised: readonly Signal[]): Signal[] =>
+  signalsOfKind(raised, 'quorum-at-risk').filter(({ severity }) => severity === 'critical');
 
 /** The lost quorum that leaves a ready instance with nothing to do, because one of its queues is unavailable. */
 export function quorumAwaitedBy(instanceId: string, raised: readonly Signal[], topology: Topology): Signal | undefined {
   const instance = topology.instances.get(instanceId);
-  const lost = raised.filter(({ kind, severity }) => kind === 'quorum-at-risk' && severity === 'critical');
+  const lost = lostQuorumsAmong(raised);
   if (lost.length === 0 || instance?.ready !== true) return undefined;
   const groups = edgesFrom(topology.inventory.edges, { kind: 'workload', id: instance.workloadId })
     .filter(({ to }) => to.kind === 'queue')
@@ -103,8 +104,9 @@ export function haveArrivalsRisen(
   { series }: Monitor,
 ): boolean {
   return (
-    raised.some(({ id }) => id === `level-high:queue/${entity.id}:queue.enqueued`) ||
-    queueArrivalSurgeFactor(series, entity.id, sinceMs) !== null
+    signalsAbout(raised, { kind: 'queue', id: entity.id }).some(
+      ({ id }) => id === `level-high:queue/${entity.id}:queue.enqueued`,
+    ) || queueArrivalSurgeFactor(series, entity.id, sinceMs) !== null
   );
 }
 
@@ -121,7 +123,7 @@ export function lostNeighbourOf(
   topology: Topology,
   atMs: number,
 ): Signal | undefined {
-  const down = signals.filter(({ kind }) => kind === 'node-down');
+  const down = signalsOfKind(signals, 'node-down');
   const instance = topology.instances.get(instanceId);
   if (down.length === 0 || instance?.ready !== true) return undefined;
   const outageOf = ({ nodeId, state, startedAtMs }: Instance) =>

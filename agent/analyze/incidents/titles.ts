@@ -14,6 +14,7 @@ import { diagnosedTitle } from '../../knowledge/incident-title.ts';
 import { signalImpactTitle } from '../../knowledge/quorum-impact.ts';
 import { listApplications } from '../../monitor/slis/applications.ts';
 import type { ServiceScope } from '../services/readings.ts';
+import { signalsWithIds } from '../signals/signal-index.ts';
 import { readApplications } from '../slis/read-applications.ts';
 import type { IncidentRegistry, TrackedIncident } from './incident-registry.ts';
 import { quorumsLostThrough } from './symptoms.ts';
@@ -69,7 +70,7 @@ function prefixOf(incident: Incident, { topology }: ServiceScope): string | unde
 /** The worst present impact, if it is of a worse kind than the one in the title. */
 function worseImpactOf(tracked: TrackedIncident, scope: TitleScope, raised: readonly Signal[]): Impact | undefined {
   const { incident, signals, harmSinceMs, impactRank } = tracked;
-  const own = raised.filter(({ id }) => signals.has(id));
+  const own = signalsWithIds(raised, signals.keys());
   const ofSignals = [...own, ...quorumsLostThrough(own, raised, scope.topology)].flatMap((signal) => {
     const { kind, severity } = signal;
     if (kind !== 'slo-burn' && kind !== 'quorum-at-risk') return [];

@@ -1,3 +1,4 @@
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { signalKindBuildsBacklog } from '../../../model/conditions/engine-condition-types.ts';
 import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
 import { exhaustionOfSignal } from '../../../model/prediction/signal.ts';
@@ -81,8 +82,12 @@ export function eventSloRecovery({ analysis }: RecoveryMeasurementsBySource, ent
   return 'recovered';
 }
 
+const slosByEntityId = memoizeWeak((slos: readonly Slo[]) => Map.groupBy(slos, ({ entity }) => entity.id));
+
 function sloOf({ slos }: AnalysisContext, { entity, metric }: Signal): Slo | undefined {
-  return slos.find((slo) => slo.metric === metric && isSameEntity(slo.entity, entity));
+  return slosByEntityId(slos)
+    .get(entity.id)
+    ?.find((slo) => slo.metric === metric && isSameEntity(slo.entity, entity));
 }
 
 /** Returns 1 if a larger value is worse, else -1. */

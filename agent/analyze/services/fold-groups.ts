@@ -1,5 +1,7 @@
+import { InvertedIndex } from '../../../model/collections/inverted-index.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { watchedCounterOf } from '../../../model/telemetry/watched-counter.ts';
+import { slisOfWorkload } from '../../monitor/slis/sli-index.ts';
 import { producersOf } from '../../monitor/topology.ts';
 import type { SignalGroup } from '../incidents/group-signals.ts';
 import { isInstancesOwnFault, isLoadSignal } from '../incidents/symptoms.ts';
@@ -24,9 +26,7 @@ const strengths = { fault: 2, symptom: 1, hint: 0 };
 
 /** A service that has its own SLO and is linked to nothing keeps its own incident, as it does when that SLO burns. */
 const isOfSeparateSlo = ({ monitor, topology }: Scope, { entity, metric }: Signal): boolean =>
-  monitor.work
-    .list()
-    .some(({ source, workloadId, name }) => source === 'slo' && workloadId === entity.id && name === metric) &&
+  slisOfWorkload(monitor.work, entity.id).some(({ source, name }) => source === 'slo' && name === metric) &&
   withAllConnected(topology, [entity.id]).size === 1;
 
 function describe(scope: Scope, group: SignalGroup) {
@@ -102,6 +102,9 @@ function belongsWith(scope: Scope, weaker: Described, other: Described): boolean
   return isNear && (waitsFor(weaker, other) || waitsFor(other, weaker) || feeds(weaker, other) || feeds(other, weaker));
 }
 
+/** The key of the groups that may belong with any other. No workload has this id. */
+const anyPath = '';
+
 /**
  * Joins the symptoms of services along dependencies and task queues, under the fault that they wait for or else under
  * the deepest of them. Two faults are never joined.
@@ -112,16 +115,20 @@ export function foldAlongDependencies(groups: readonly SignalGroup[], scope: Sco
     .map((described, _, all) => withPart(scope, described, all))
     .sort((a, b) => b.strength - a.strength || a.waitsFor.size - b.waitsFor.size);
   const heads = new Map<Described, Described>();
+  const placed = new InvertedIndex<Described>();
   for (const next of ordered) {
-    const related =
-      next.strength === strengths.fault
-        ? []
-        : [...heads].filter(([other]) => belongsWith(scope, next, other)).map(([, head]) => head);
+    const keys = [...next.services, ...next.waitsFor, ...next.producers.map(({ id }) => id)];
+    // Counters need no known path to another group.
+    const near = () => (next.hasCounters ? [...heads.keys()] : placed.find([...keys, anyPath]));
+    const others = next.strength === strengths.fault ? [] : near().filter((other) => belongsWith(scope, next, other));
+    const related = new Set(others.flatMap((other) => heads.get(other) ?? []));
     const [first = next] = related;
     heads.set(next, first);
+    placed.add(next, next.hasCounters ? [anyPath] : keys);
+    if (related.size < 2) continue;
     // A symptom also connects the symptoms on either side of it.
     for (const [member, head] of heads)
-      if (head.strength <= next.strength && related.includes(head)) heads.set(member, first);
+      if (head.strength <= next.strength && related.has(head)) heads.set(member, first);
   }
   const folded = Map.groupBy(heads, ([, head]) => head.group);
   return groups.flatMap((group) => {

@@ -29,14 +29,19 @@ export interface Level {
 
 export function levelsOf({ monitor: { series } }: SeriesScope, id: SeriesId, fromMs: number, toMs: number): Level[] {
   const { atMs, values } = peekSeriesWindow(series, id, fromMs - maxSampleGapMs(series, id, 0), toMs);
-  const samples = Array.from(values, (value, i) => ({ atMs: atMs[i] ?? 0, value }));
-  const rateAt = (sample: Level, i: number): Level[] => {
-    const before = samples[i - 1];
-    if (before === undefined || sample.atMs <= before.atMs) return [];
-    const grown = sample.value < before.value ? sample.value : sample.value - before.value;
-    return [{ atMs: sample.atMs, value: (1_000 * grown) / (sample.atMs - before.atMs) }];
-  };
-  return (series.names.isCounter(id) ? samples.flatMap(rateAt) : samples).filter((level) => level.atMs >= fromMs);
+  const isCounter = series.names.isCounter(id);
+  const levels: Level[] = [];
+  for (let i = isCounter ? 1 : 0; i < values.length; i += 1) {
+    const at = atMs[i]!;
+    const value = values[i]!;
+    if (at < fromMs) continue;
+    if (!isCounter) levels.push({ atMs: at, value });
+    else if (at > atMs[i - 1]!) {
+      const grown = value < values[i - 1]! ? value : value - values[i - 1]!;
+      levels.push({ atMs: at, value: (1_000 * grown) / (at - atMs[i - 1]!) });
+    }
+  }
+  return levels;
 }
 
 /** An entity's series of a metric. A workload without one has those of its instances. */

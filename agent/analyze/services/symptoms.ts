@@ -1,6 +1,7 @@
 import type { EntityRef } from '../../../model/entity.ts';
 import type { ClusterEvent } from '../../../model/observation.ts';
 import { type Signal, signalTraits } from '../../../model/signal.ts';
+import { eventsAbout } from '../../monitor/event-queues.ts';
 import {
   isService,
   type Level,
@@ -86,7 +87,7 @@ export function rolloutsOf({ monitor }: Pick<ServiceScope, 'monitor'>, workloadI
       ({ workloadIds, fromMs, toMs }) =>
         workloadIds.includes(workloadId) && observedAtMs >= fromMs && observedAtMs <= toMs,
     );
-  return monitor.events.filter((event) => event.entity.id === workloadId && isRollout(event) && !cancelsOut(event));
+  return eventsAbout(monitor, workloadId).filter((event) => isRollout(event) && !cancelsOut(event));
 }
 
 /** Just under two intervals of 15 s, so that jitter does not cost another sample. */

@@ -38,8 +38,8 @@ export function findOpenIncidentSignal(
   entity: EntityRef,
   metric: string,
 ): Signal | undefined {
-  if (!exclusions?.symptoms.size) return undefined;
-  return exclusions.symptoms.get(`${kind}:${entityKey(entity)}:${metric}`);
+  if (spansOf(exclusions, entity) === undefined) return undefined;
+  return exclusions?.symptoms.get(`${kind}:${entityKey(entity)}:${metric}`);
 }
 
 /** The values that were measured outside the entity's incidents. */

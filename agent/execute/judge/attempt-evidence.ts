@@ -1,5 +1,6 @@
 import { bringsInstanceUp, settingsOf } from '../../../model/actions.ts';
 import { lastingChangeOf } from '../../../model/changes/outstanding-change.ts';
+import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, RepairExpectation } from '../../../model/plan.ts';
@@ -165,6 +166,13 @@ export const hiddenBy = (fault: Statement): Statement =>
 /** An instance that was down this long before a fault began is not waiting for its turn. */
 const oneOutageMs = 5 * minuteMs;
 
+/** The keys of an instance and of those that it needs. Every plan that is being verified asks this about every fault. */
+const withNeededInstances = memoizeWeakById((topology: Topology, id) =>
+  [`instance/${id}`, ...entitiesRequiredBy(topology, { kind: 'instance', id })].filter((key) =>
+    key.startsWith('instance/'),
+  ),
+);
+
 /** Whether a plan brings back some instances while others that the same work needs are still down, and await their turn. */
 export function isPartOfRecovery(
   plan: Plan,
@@ -177,10 +185,7 @@ export function isPartOfRecovery(
   if (instanceIds.every((id) => plan.blastRadius.healthyInstances.includes(id))) return false;
   const related = withAllCallees(topology, [...withAllCallers(topology, changedIds)]);
   const ownIds = knowledge.incidents.get(plan.incidentId)?.signalIds ?? [];
-  const withNeeds = (id: string) =>
-    [`instance/${id}`, ...entitiesRequiredBy(topology, { kind: 'instance', id })].filter((key) =>
-      key.startsWith('instance/'),
-    );
+  const withNeeds = (id: string) => withNeededInstances(topology, id);
   const needed = new Set(instanceIds.flatMap(withNeeds));
   return knowledge.signals.values().some(({ id, kind, entity, trust, sinceMs }) => {
     if (signalTraits[kind].instance !== 'down' || trust !== undefined || instanceIds.includes(entity.id)) return false;

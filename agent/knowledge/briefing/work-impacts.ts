@@ -1,5 +1,6 @@
 import { isMetricsRelay } from '../../../model/cluster/entity-alias.ts';
-import { type EntityRef, isSameEntity } from '../../../model/entity.ts';
+import { edgesTo } from '../../../model/cluster/topology-edge.ts';
+import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { inOwnNames } from '../../../model/incidents/own-names.ts';
 import type { Inventory } from '../../../model/inventory.ts';
@@ -9,6 +10,7 @@ import { describeWork } from '../../../model/messages/work-counts.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork, SliStatus } from '../../../model/telemetry/application-work.ts';
 import { probeNameOf, totalWork } from '../../../model/telemetry/sli.ts';
+import { indexInventory } from '../../monitor/inventory-index.ts';
 
 type Members = Pick<ApplicationWork, 'workloadIds'>;
 
@@ -16,12 +18,11 @@ type Members = Pick<ApplicationWork, 'workloadIds'>;
 export function workloadsBehind(inventory: Inventory | null | undefined, entity: EntityRef): string[] {
   const { kind, id } = entity;
   if (kind === 'workload') return [id];
-  const { instances = [], edges = [] } = inventory ?? {};
-  if (kind === 'instance' || kind === 'node')
-    return instances.flatMap((instance) =>
-      id === (kind === 'node' ? instance.nodeId : instance.id) ? instance.workloadId : [],
-    );
-  return edges.flatMap(({ from, to }) => (from.kind === 'workload' && isSameEntity(to, entity) ? from.id : []));
+  if (!inventory) return [];
+  const { instances, instancesOfNode } = indexInventory(inventory);
+  if (kind === 'instance') return [instances.get(id)?.workloadId ?? []].flat();
+  if (kind === 'node') return instancesOfNode.get(id)?.map(({ workloadId }) => workloadId) ?? [];
+  return edgesTo(inventory.edges, entity).flatMap(({ from }) => (from.kind === 'workload' ? from.id : []));
 }
 
 export const workloadsOfIncident = (inventory: Inventory | null | undefined, incident: Incident): string[] => [

@@ -20,7 +20,9 @@ export const transientMs = 60_000;
 /** The at-risk SLOs whose signals belong to an incident, earliest onset first. */
 export function slosAtRisk(facts: PlaybookConditionFacts, incident: Incident): SloAtRisk[] {
   const own = facts.signals.filter(({ id }) => incident.signalIds.includes(id));
+  const ownIds = new Set(own.map(({ entity }) => entity.id));
   return (facts.analysis.context?.slos ?? [])
+    .filter(({ entity }) => ownIds.has(entity.id))
     .flatMap((slo) => {
       const onsets = own.filter(({ entity }) => isSameEntity(entity, slo.entity)).map((one) => one.sinceMs);
       const trend = onsets.length === 0 ? null : sloTrend(facts, slo);
