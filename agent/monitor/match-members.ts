@@ -1,4 +1,5 @@
 import type { InstanceProfile, MemberEndpoint, ServerSignature } from '../../model/cluster/membership.ts';
+import { flatMap } from '../../model/collections/flat-map.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import type { EntityIdentity, Instance, InventoryPart } from '../../model/inventory.ts';
 import type { IntegrationCapabilities } from '../integration.ts';
@@ -35,7 +36,7 @@ export const isInstanceListExpectedEmpty = (integrations: readonly IntegrationCa
   !integrations.some(isInstanceManagingEngine);
 
 export function instancesWithProfiles({ integrations, parts }: InventorySources): InstanceWithNetworkProfile[] {
-  return integrations.filter(isInstanceManagingEngine).flatMap(({ name }) => {
+  return flatMap(integrations.filter(isInstanceManagingEngine), ({ name }) => {
     const part = parts.get(name)?.part;
     return part === undefined ? [] : profiledIn(part);
   });
@@ -43,7 +44,8 @@ export function instancesWithProfiles({ integrations, parts }: InventorySources)
 
 export const profiledIn = memoizeWeak(
   ({ instances = [], identities = [] }: InventoryPart): InstanceWithNetworkProfile[] => {
-    const byId = new Map(identities.flatMap((one) => (one.entity.kind === 'instance' ? [[one.entity.id, one]] : [])));
+    const byId = new Map<string, EntityIdentity>();
+    for (const one of identities) if (one.entity.kind === 'instance') byId.set(one.entity.id, one);
     return instances.map((instance) => ({ instance, profile: profileOf(byId.get(instance.id)) }));
   },
 );
@@ -57,11 +59,21 @@ export const profiledByWorkload = memoizeWeak((part: InventoryPart) =>
  * filled in.
  */
 function profileOf(identity: EntityIdentity | undefined): InstanceProfile {
-  if (identity?.profile !== undefined) return identity.profile;
-  const addresses = [identity?.attributes['server.address'] ?? []].flat();
-  const none = { memberIds: [], hostNames: [], machine: [], published: [], ports: [], programs: [] };
-  return { ...none, addresses, usesHostNetwork: false, mayKeepData: false };
+  return identity === undefined ? blankProfile : (identity.profile ?? addressProfileOf(identity));
 }
+
+const blankProfile: InstanceProfile = {
+  ...{ memberIds: [], hostNames: [], machine: [], published: [], ports: [], programs: [], addresses: [] },
+  usesHostNetwork: false,
+  mayKeepData: false,
+};
+
+const addressProfileOf = memoizeWeak(
+  ({ attributes }: EntityIdentity): InstanceProfile => ({
+    ...blankProfile,
+    addresses: [attributes['server.address'] ?? []].flat(),
+  }),
+);
 
 export const isMarkedAsNotEngineServer = ({ memberIds }: InstanceProfile): boolean => memberIds.includes('none');
 

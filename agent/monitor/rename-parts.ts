@@ -1,12 +1,16 @@
 import type { Profile } from '../../config/profile.ts';
 import { idNamed, watchedByExporter } from '../../model/cluster/entity-alias.ts';
 import type { TopologyEdge } from '../../model/cluster/topology-edge.ts';
+import { flatMap } from '../../model/collections/flat-map.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
+import { hasSameItems } from '../../model/collections/same-data.ts';
 import type { EntityRef } from '../../model/entity.ts';
+import type { InventoryPart } from '../../model/inventory.ts';
 import { trustLevelOfIntegration } from '../integration.ts';
 import { type EntityAliases, findEntityAliases, toAgentIds } from './aliases.ts';
 import { type RoleSettings, roleMarker } from './declared-roles.ts';
 import { membersManagedOnlyByEngine, withMembersManagedOnlyByEngine } from './engine-owned-members.ts';
-import { instancesWithProfiles } from './match-members.ts';
+import { type InstanceWithNetworkProfile, instancesWithProfiles } from './match-members.ts';
 import { joinServices } from './match-services.ts';
 import type { SourceInventorySnapshot } from './merge-inventory.ts';
 import { programMarker } from './program-facts.ts';
@@ -54,12 +58,38 @@ export function mapSnapshotsToAgentIds(monitor: Renamed, nowMs: number): void {
 const isQueried = ({ integrations }: Renamed, source: string): boolean =>
   trustLevelOfIntegration(integrations, source) === 'queried';
 
+interface Exporters {
+  readonly instances: readonly InstanceWithNetworkProfile[];
+  readonly exporters: readonly TopologyEdge[];
+}
+
+const lastExporters = memoizeWeak((_: Renamed): { inputs?: readonly unknown[]; found?: Exporters } => ({}));
+
+/** The engines' instances and the edges of their exporters. Every action reads a snapshot, and most repeat the last one. */
+function exportersOf(
+  monitor: Renamed,
+  engineParts: readonly InventoryPart[],
+  declared: readonly TopologyEdge[],
+): Exporters {
+  const { integrations, parts, programs, dependencies } = monitor;
+  if (!integrations.some(({ trust }) => trust === 'queried'))
+    return { instances: [], exporters: exporterEdges(declared, [], programs.profiles) };
+  const inputs = [...integrations, programs.profiles, dependencies, ...engineParts];
+  const last = lastExporters(monitor);
+  if (last.found !== undefined && hasSameItems(inputs, last.inputs ?? [])) return last.found;
+  const instances = instancesWithProfiles({ integrations, parts });
+  const known = flatMap(engineParts, ({ edges = [] }) => edges);
+  last.inputs = inputs;
+  last.found = { instances, exporters: exporterEdges([...known, ...declared], instances, programs.profiles) };
+  return last.found;
+}
+
 /**
  * Maps the queried snapshots onto the engines', and adds the edges that no single source knows. Such an edge goes into an
  * engine's part only if the engines' names suffice for it, so that it has the trust of the names that it rests on.
  */
 function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases>): void {
-  const { integrations, rawParts, parts, dependencies } = monitor;
+  const { rawParts, parts, dependencies } = monitor;
   const addEdges = (source: string | undefined, edges: readonly TopologyEdge[]): void => {
     const snapshot = edges.length === 0 ? undefined : parts.get(source ?? '');
     if (snapshot === undefined) return;
@@ -75,10 +105,7 @@ function joinQueriedSources(monitor: Renamed, aliases: Map<string, EntityAliases
   }
   const engineParts = snapshots.map(({ part }) => part);
   const declared = declaredEdges(dependencies, engineParts);
-  const hasQueried = integrations.some(({ trust }) => trust === 'queried');
-  const instances = hasQueried ? instancesWithProfiles({ integrations, parts }) : [];
-  const known = hasQueried ? engineParts.flatMap(({ edges = [] }) => edges) : [];
-  const exporters = exporterEdges([...known, ...declared], instances, profiles);
+  const { instances, exporters } = exportersOf(monitor, engineParts, declared);
   // Of two equal edges the last is kept.
   addEdges(snapshots.at(-1)?.source, [...declared, ...exporters]);
   const engines = { parts: engineParts, instances, watched: watchedByExporter(exporters) };

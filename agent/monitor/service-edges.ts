@@ -35,15 +35,18 @@ export function exporterEdges(
   instances: readonly InstanceWithNetworkProfile[],
   profiles: readonly Profile[] = [],
 ): TopologyEdge[] {
-  const isExporter = (program: string) => /[-_]exporter\b/.test(program);
-  const cluesOf = new Map(instances.map(({ instance, profile }) => [instance.workloadId, profile]));
+  const isExporter = (program: string) => program.includes('exporter') && /[-_]exporter\b/.test(program);
+  const cluesOf = new Map<string, InstanceWithNetworkProfile['profile']>();
+  for (const { instance, profile } of instances) cluesOf.set(instance.workloadId, profile);
+  const isOfExporter = (id: string) => isExporter(id) || isExporter(cluesOf.get(id)?.programs[0] ?? '');
   const servers = profiles.filter(({ embedded, exporter }) => exporter !== undefined && !embedded);
   const serversIn = (id: string) => recognize(servers, cluesOf.get(id) ?? {}).map(({ name }) => name);
-  const calls = edges.filter(({ from, to }) => from.kind === 'workload' && to.kind === 'workload');
+  const calls = edges.filter(
+    ({ from, to }) => from.kind === 'workload' && to.kind === 'workload' && isOfExporter(from.id),
+  );
   return [...Map.groupBy(calls, ({ from }) => from.id)].flatMap(([id, own]) => {
     // The first program is the main image; an exporter that is only a sidecar already belongs to its workload.
     const [image = '', executable = ''] = cluesOf.get(id)?.programs ?? [];
-    if (!isExporter(image) && !isExporter(id)) return [];
     const subjects = wordsOf([image, executable].filter(isExporter));
     const isSubject = (names: readonly string[]) =>
       wordsOf(names).some((word) => subjects.some((subject) => word.startsWith(subject) || subject.startsWith(word)));

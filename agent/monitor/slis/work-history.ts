@@ -173,7 +173,14 @@ function cover({ covered }: Entry, reporter: string, period: WorkPeriod): boolea
 export function addToSteps(steps: WorkPeriod[], period: WorkPeriod): void {
   const index = countEndedBy(steps, stepEndOf(period) - stepMs);
   const next = steps[index];
-  const parts = next !== undefined && stepEndOf(next) === stepEndOf(period) ? [next, period] : [period];
-  const [fromMs, toMs] = [Math.min(...parts.map((part) => part.fromMs)), Math.max(...parts.map((part) => part.toMs))];
-  steps.splice(index, parts.length - 1, { fromMs, toMs, ...sumWork(parts) });
+  const { fromMs, toMs, good, bad } = period;
+  if (next === undefined) steps.push({ fromMs, toMs, good, bad });
+  else if (stepEndOf(next) !== stepEndOf(period)) steps.splice(index, 0, { fromMs, toMs, good, bad });
+  else
+    steps[index] = {
+      fromMs: Math.min(next.fromMs, fromMs),
+      toMs: Math.max(next.toMs, toMs),
+      good: next.good + good,
+      bad: next.bad + bad,
+    };
 }
