@@ -2,7 +2,7 @@ import { offeredRepairOf } from '../agent/knowledge/briefing/offers.ts';
 import { continuingIncidentOf, withMergedIds } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import { recall } from '../agent/knowledge/recall.ts';
-import { isPlanOfIncident, isStorm } from '../agent/knowledge/storms.ts';
+import { decisionsShownUnder, isStorm } from '../agent/knowledge/storms.ts';
 import type { DecisionId, IncidentId } from '../model/entity.ts';
 import { type DecisionState, decisionState } from './decision.ts';
 import { isProposal } from './proposal.ts';
@@ -14,7 +14,7 @@ const openStates: readonly DecisionState[] = ['acting', 'verifying', 'waiting-ap
  * latest one, preferring a playbook's plan or a plan that ran over an unused proposal.
  */
 export function currentDecisions(knowledge: Knowledge, incidentId: IncidentId): Decision[] {
-  const all = [...knowledge.decisions.values()].filter(({ plan }) => isPlanOfIncident(knowledge, plan, incidentId));
+  const all = decisionsShownUnder(knowledge, incidentId);
   const storm = knowledge.incidents.get(incidentId);
   // Without a request, one fault's plan shows what the agent does.
   const ofFault = all.length === 0 && isStorm(storm) ? offeredRepairOf(knowledge, storm) : null;

@@ -1,4 +1,5 @@
 import { isOpenedByPrediction } from '../agent/knowledge/calibration-cases.ts';
+import { decisionsOfIncidents } from '../agent/knowledge/decision-index.ts';
 import { listedIncidents } from '../agent/knowledge/incident-queries.ts';
 import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { HistoricalAlert } from '../agent/ports.ts';
@@ -336,10 +337,7 @@ function incidentOf(knowledge: Knowledge, evidence: IncidentEvidence, showsBrief
     resolvedAtMs,
     spokeAtMs,
     cause: cause === null ? null : causeOf(cause),
-    proposal: proposalOf(
-      [...knowledge.decisions.values()].filter(({ plan }) => plan.incidentId === id),
-      cause,
-    ),
+    proposal: proposalOf(decisionsOfIncidents(knowledge, [id]), cause),
     alertedAtMs,
     alerts: namesOf(confirming),
     otherAlerts: namesOf(others),

@@ -1,4 +1,6 @@
 import { describeContradiction } from '../agent/guard/limits/agreement.ts';
+import { indexInventory } from '../agent/monitor/inventory-index.ts';
+import { edgesTo } from '../model/cluster/topology-edge.ts';
 import { type EntityRef, entityKey } from '../model/entity.ts';
 import type { Instance, Inventory, ReplicaGroup, Workload } from '../model/inventory.ts';
 import { renderForDisplay } from '../model/messages/render.ts';
@@ -39,23 +41,28 @@ export interface ImpactView {
 export function impactView(inventory: Inventory, entity: EntityRef, ...alsoStopped: EntityRef[]): ImpactView {
   const instances = [...new Set([entity, ...alsoStopped].flatMap((one) => instancesOfEntity(inventory, one)))];
   const stopped = new Set(instances.map((instance) => instance.id));
-  const replicas = Map.groupBy(inventory.instances, ({ workloadId }) => workloadId);
+  const replicas = indexInventory(inventory).instancesOfWorkload;
   const workloads = inventory.workloads
     .map((workload) => workloadImpact(workload, replicas.get(workload.id) ?? [], stopped))
     .filter((impact) => impact.losesInstances > 0);
   const groups = inventory.replicaGroups
     .filter((group) => group.members.some((member) => stopped.has(member.instanceId)))
     .map((group) => groupImpact(group, stopped));
+  const refsOf = (kind: EntityRef['kind'], items: readonly { readonly id: string }[]) =>
+    items.map(({ id }) => ({ kind, id }));
   const dead = [
-    ...workloads.filter((impact) => impact.healthyAfter === 0).map(({ id }) => entityKey({ kind: 'workload', id })),
-    ...groups.filter((impact) => !impact.keepsQuorum).map(({ id }) => entityKey({ kind: 'replica-group', id })),
-    entityKey(entity),
+    ...refsOf(
+      'workload',
+      workloads.filter((impact) => impact.healthyAfter === 0),
+    ),
+    ...refsOf(
+      'replica-group',
+      groups.filter((impact) => !impact.keepsQuorum),
+    ),
+    entity,
   ];
-  const weak = [
-    ...workloads.map(({ id }) => entityKey({ kind: 'workload', id })),
-    ...groups.map(({ id }) => entityKey({ kind: 'replica-group', id })),
-  ];
-  const own = new Set<string>([...dead, ...instances.map(({ id }) => entityKey({ kind: 'instance', id }))]);
+  const weak = [...refsOf('workload', workloads), ...refsOf('replica-group', groups)];
+  const own = new Set<string>([...dead, ...refsOf('instance', instances)].map(entityKey));
   const dependents = transitiveDependents(inventory, dead).filter((key) => !own.has(key));
   const listed = own.union(new Set(dependents));
   const weakened = transitiveDependents(inventory, weak).filter((key) => !listed.has(key));
@@ -126,15 +133,13 @@ function groupImpact(group: ReplicaGroup, stopped: ReadonlySet<string>): Replica
 /**
  * Follows edges in reverse to find everything that runs on, depends on, produces to or consumes from one of `starts`.
  */
-function transitiveDependents(inventory: Inventory, starts: readonly string[]): string[] {
-  const incoming = Map.groupBy(inventory.edges, ({ to }): string => entityKey(to));
+function transitiveDependents(inventory: Inventory, starts: readonly EntityRef[]): string[] {
   const found = new Set<string>();
   const queue = [...starts];
-  for (let key = queue.pop(); key !== undefined; key = queue.pop()) {
-    for (const edge of incoming.get(key) ?? []) {
-      const from = entityKey(edge.from);
-      if (found.has(from)) continue;
-      found.add(from);
+  for (const entity of queue) {
+    for (const { from } of edgesTo(inventory.edges, entity)) {
+      if (found.has(entityKey(from))) continue;
+      found.add(entityKey(from));
       queue.push(from);
     }
   }

@@ -8,7 +8,7 @@ import type { Decision, Knowledge } from '../agent/knowledge/knowledge.ts';
 import type { IncidentHistory } from '../agent/knowledge/knowledge-types.ts';
 import { modelAnswerOf } from '../agent/knowledge/model-answer.ts';
 import { recall, recallAll } from '../agent/knowledge/recall.ts';
-import { isPlanOfIncident } from '../agent/knowledge/storms.ts';
+import { decisionsShownUnder } from '../agent/knowledge/storms.ts';
 import type { ObjectRef } from '../model/conditions/condition.ts';
 import type { EntityRef, IncidentId } from '../model/entity.ts';
 import type { Diagnosis, Incident, IncidentResolution, RankedCause } from '../model/incident.ts';
@@ -198,7 +198,7 @@ export function incidentView(recent: Knowledge, id: IncidentId, nowMs: number): 
   const knowledge = recallAll(recalled, recalled.incidents.get(id)?.storm?.faultIds ?? []);
   const incident = knowledge.incidents.get(id);
   if (incident === undefined) return null;
-  const decisions = [...knowledge.decisions.values()].filter(({ plan }) => isPlanOfIncident(knowledge, plan, id));
+  const decisions = decisionsShownUnder(knowledge, id);
   const diagnosis = datedDiagnosis({ knowledge, nowMs }, recordedDiagnosisOf(knowledge, id)) ?? null;
   const summary = incidentSummary(knowledge, incident, nowMs);
   return renderForDisplay({

@@ -1,3 +1,4 @@
+import { decisionsOfIncidents } from '../agent/knowledge/decision-index.ts';
 import type { Knowledge } from '../agent/knowledge/knowledge.ts';
 import { entityKey } from '../model/entity.ts';
 import type { Incident } from '../model/incident.ts';
@@ -22,7 +23,7 @@ export function operatorActivity(
 ): { atMs: number; text: string }[] {
   const { id, entity, openedAtMs, resolvedAtMs } = incident;
   // Search all decisions, because the incident's `decisionIds` omits proposals that never ran.
-  const own = [...decisions.values()].filter(({ plan }) => plan.incidentId === id);
+  const own = decisionsOfIncidents({ decisions }, [id]);
   const answers = own.flatMap(({ id: decision, approval }) =>
     (approval?.answers ?? []).map(({ atMs, person, answer }) => ({
       atMs,

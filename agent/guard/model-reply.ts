@@ -78,13 +78,14 @@ export function riskNamedByModel(
     return undefined;
   const topology = topologyOf(inventory);
   const isAskedApart = (other: Incident) => [own, other].every((one) => isOnlyPredicted(knowledge, one));
-  const others = openIncidents(knowledge)
-    .filter(({ id }) => id !== own.id && mergedRepliesOf(knowledge, id).length > 0)
-    .filter(
-      (other) =>
-        (applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own) && !isAskedApart(other)) ||
-        other.workloadIds?.some((id) => own.workloadIds?.includes(id)),
-    );
+  const others = openIncidents(
+    knowledge,
+    ({ id }) => id !== own.id && mergedRepliesOf(knowledge, id).length > 0,
+  ).filter(
+    (other) =>
+      (applicationOfIncident(monitor, other) === applicationOfIncident(monitor, own) && !isAskedApart(other)) ||
+      other.workloadIds?.some((id) => own.workloadIds?.includes(id)),
+  );
   const risks = [own, ...others].map(({ id }) => riskIn(mergedRepliesOf(knowledge, id), plan, topology));
   return risks.find(Boolean) ?? riskInStorm(knowledge, plan) ?? rememberedRiskOf(knowledge, plan, topology);
 }

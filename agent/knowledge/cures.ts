@@ -7,6 +7,8 @@ import { isReadingPlan, isWrittenPlan } from '../../model/plans/written-steps.ts
 import type { ControlRecord } from '../../model/record.ts';
 import { type Statement, verbatimStatement } from '../../model/statement.ts';
 import { formatAction } from '../../model/text.ts';
+import { decisionsOfIncidents } from './decision-index.ts';
+import { withMergedIds } from './incident-queries.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 
 /* What ended each earlier incident: a decision, a change by hand that the agent saw, or a command that the owner has kept. */
@@ -27,19 +29,10 @@ export interface Cure {
 
 export const hasDroppedWork = ({ outcome }: Decision): boolean => outcome !== null && 'dropped' in outcome;
 
-const groupedDecisions = new WeakMap<Knowledge, { changes: number; byIncident: Map<IncidentId, Decision[]> }>();
-
 /** All decisions for an incident and those merged into it, the oldest first. Its `decisionIds` name only those that have led it. */
 export function decisionsFor(knowledge: Knowledge, id: IncidentId): Decision[] {
-  const { changes, decisions, incidents } = knowledge;
-  if (groupedDecisions.get(knowledge)?.changes !== changes)
-    groupedDecisions.set(knowledge, {
-      changes,
-      byIncident: Map.groupBy(decisions.values(), ({ plan }) => plan.incidentId),
-    });
-  const { byIncident } = groupedDecisions.get(knowledge)!;
-  return [id, ...(incidents.get(id)?.mergedIds ?? [])]
-    .flatMap((one) => byIncident.get(one) ?? [])
+  return withMergedIds(knowledge, id)
+    .flatMap((one) => decisionsOfIncidents(knowledge, [one]))
     .sort((a, b) => a.plan.atMs - b.plan.atMs);
 }
 

@@ -6,8 +6,10 @@ import { activeMuteOf } from './notifications.ts';
 import { withStormId } from './storms.ts';
 
 /** The unresolved faults, most severe first. Those of a storm are there one by one, and the storm itself is not. */
-export const openIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] =>
-  openAmong(incidents.values().filter(({ storm }) => storm === undefined));
+export const openIncidents = (
+  { incidents }: Pick<Knowledge, 'incidents'>,
+  isWanted: (incident: Incident) => boolean = () => true,
+): Incident[] => openAmong(incidents.values(), (incident) => incident.storm === undefined && isWanted(incident));
 
 /** The incidents as operators see them, oldest first: a storm stands for its faults. */
 export const listedIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): Incident[] => [
@@ -16,12 +18,12 @@ export const listedIncidents = ({ incidents }: Pick<Knowledge, 'incidents'>): In
 
 /** The unresolved ones of those, most severe first. */
 export const openListedIncidents = (knowledge: Pick<Knowledge, 'incidents'>): Incident[] =>
-  openAmong(listedIncidents(knowledge));
+  openAmong(knowledge.incidents.values(), ({ stormId }) => stormId === undefined);
 
-function openAmong(incidents: Iterable<Incident>): Incident[] {
-  return [...incidents]
-    .filter((incident) => incident.resolvedAtMs === null)
-    .sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs || (a.id < b.id ? -1 : 1));
+function openAmong(incidents: Iterable<Incident>, isWanted: (incident: Incident) => boolean): Incident[] {
+  const open: Incident[] = [];
+  for (const incident of incidents) if (incident.resolvedAtMs === null && isWanted(incident)) open.push(incident);
+  return open.sort((a, b) => a.severity - b.severity || a.openedAtMs - b.openedAtMs || (a.id < b.id ? -1 : 1));
 }
 
 /** The incident that continues this one after any number of merges. Without a merge, that is the incident itself. */

@@ -14,6 +14,7 @@ import { rememberAlert, rememberChange, toObservedChange } from './alerts-and-ch
 import { rememberPredictionResult } from './calibration-cases.ts';
 import { rememberCapacity } from './capacity-history.ts';
 import { rememberClockStep, settledTimeOf } from './clock-steps.ts';
+import { decisionsEndedInHourTo, setDecision } from './decision-index.ts';
 import { rememberHostSecurityUpdates } from './exposure.ts';
 import {
   rememberEndedSignalShape,
@@ -213,6 +214,7 @@ function applyToDecision(knowledge: Knowledge, record: DecisionRecord): void {
       return;
     case 'outcome':
       decision.outcome = record;
+      setDecision(knowledge, decision);
       rememberOutstanding(knowledge, decision, record);
       if (decision.plan.kind === 'give-back') markGivenBack(knowledge, knowledge.decisions);
       return;
@@ -227,7 +229,7 @@ function applyToDecision(knowledge: Knowledge, record: DecisionRecord): void {
 function addDecision(knowledge: Knowledge, plan: Plan): void {
   const known = knowledge.decisions.get(plan.decisionId);
   const models = known?.models ?? modelOutputsForPlan(knowledge, plan);
-  knowledge.decisions.set(plan.decisionId, {
+  setDecision(knowledge, {
     id: plan.decisionId,
     plan,
     verdict: known?.verdict ?? null,
@@ -241,7 +243,7 @@ function addDecision(knowledge: Knowledge, plan: Plan): void {
     ...(models.length > 0 && { models }),
   });
   rememberOutstanding(knowledge, knowledge.decisions.get(plan.decisionId)!, plan);
-  markRelapsedDecisions(knowledge.decisions.values(), plan);
+  markRelapsedDecisions(decisionsEndedInHourTo(knowledge, plan.atMs), plan);
   knowledge.lastDecisionNumber = Math.max(knowledge.lastDecisionNumber, Number(plan.decisionId.slice('D-'.length)));
   forgetDecisions(knowledge, forgetBeforeMs(knowledge, plan.atMs));
   summarizeOldHistory(knowledge, plan.atMs);

@@ -8,7 +8,7 @@ import type { DecisionSummary } from './summaries.ts';
 
 /**
  * If the same cause needs a new plan on the same target within this many ms of a success, the first fix counts as
- * ineffective.
+ * ineffective. At most an hour, since only the decisions of the last hour are looked at.
  */
 const relapseMs = 30 * 60_000;
 /** An instance that runs this long after a restart counts as fixed, and its next exit is a new fault, in ms. */

@@ -4,6 +4,7 @@ import type { Storm } from '../../model/incidents/storm.ts';
 import { patchReviewOf } from '../../model/patches/patch-review.ts';
 import type { Plan } from '../../model/plan.ts';
 import { isAttempt, isWrittenPlan } from '../../model/plans/written-steps.ts';
+import { decisionsOfIncidents } from './decision-index.ts';
 import type { Decision, Knowledge } from './knowledge-types.ts';
 
 type Incidents = Pick<Knowledge, 'incidents'>;
@@ -40,9 +41,8 @@ export const leadFaultOf = ({ incidents }: Incidents, incident: Incident): Incid
   (incident.storm && incidents.get(incident.storm.leadId)) ?? incident;
 
 /** The decisions about a storm's faults, oldest first. */
-export const decisionsOfStorm = (knowledge: Incidents & Pick<Knowledge, 'decisions'>, id: IncidentId): Decision[] => [
-  ...knowledge.decisions.values().filter(({ plan }) => knowledge.incidents.get(plan.incidentId)?.stormId === id),
-];
+export const decisionsOfStorm = (knowledge: Incidents & Pick<Knowledge, 'decisions'>, id: IncidentId): Decision[] =>
+  decisionsOfIncidents(knowledge, knowledge.incidents.get(id)?.storm?.faultIds ?? []);
 
 /** The decisions for which a storm's request stands. Empty for any other plan. */
 export const partsOf = ({ decisions }: Pick<Knowledge, 'decisions'>, { parts = [] }: Pick<Plan, 'parts'>): Decision[] =>
@@ -54,9 +54,11 @@ export function runsInWaves({ incidents }: Incidents, plan: Plan): boolean {
   return isAttempt(plan) && !isWrittenPlan(plan) && patchReviewOf(plan) === null;
 }
 
-/** Whether a plan is shown under an incident. A storm shows its own requests, and the plans that no such request can hold. */
-export const isPlanOfIncident = (knowledge: Incidents, plan: Plan, id: IncidentId): boolean =>
-  plan.incidentId === id || (knowledge.incidents.get(plan.incidentId)?.stormId === id && !runsInWaves(knowledge, plan));
+/** The decisions that an incident shows, oldest first. A storm shows its own requests, and the plans that no such request can hold. */
+export const decisionsShownUnder = (knowledge: Incidents & Pick<Knowledge, 'decisions'>, id: IncidentId): Decision[] =>
+  decisionsOfIncidents(knowledge, [id, ...(knowledge.incidents.get(id)?.storm?.faultIds ?? [])]).filter(
+    ({ plan }) => plan.incidentId === id || !runsInWaves(knowledge, plan),
+  );
 
 /** Plans with the same key do the same to different targets, and so form one repair. */
 export const repairKeyOf = ({ steps }: Pick<Plan, 'steps'>): string =>

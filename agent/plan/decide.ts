@@ -6,6 +6,7 @@ import { supersedeApproval } from '../guard/approvals.ts';
 import { awaitPreflight, engineRefusalOf } from '../guard/asking.ts';
 import { failedChecksOfPlan } from '../guard/guard.ts';
 import { isEngineRefusal } from '../guard/limits/preflight.ts';
+import { decisionsOfIncidents } from '../knowledge/decision-index.ts';
 import { urgentExhaustionsOf } from '../knowledge/exhaustions.ts';
 import { stormOf } from '../knowledge/storms.ts';
 import type { StepLog } from '../step-log.ts';
@@ -119,13 +120,12 @@ const rerequestDelayMs = { highSeverity: 30_000, other: 30 * 60_000 };
  * whose approval request expired is excluded until the other plans were tried and a delay has passed.
  */
 export function unapprovedPlans(agent: AgentStateForPlanner, planning: IncidentPlanning, nowMs: number): Refused {
-  const { decisions, incidents } = agent.knowledge;
+  const { incidents } = agent.knowledge;
   const { incidentId } = planning;
   const refused = new Map<string, 'rejected' | 'expired'>();
   let lastExpiredAtMs = Number.NEGATIVE_INFINITY;
-  for (const decision of decisions.values()) {
-    const { plan, approval } = decision;
-    if (plan.incidentId !== incidentId || approval === null || plan.kind === 'proposal') continue;
+  for (const { plan, approval } of decisionsOfIncidents(agent.knowledge, [incidentId])) {
+    if (approval === null || plan.kind === 'proposal') continue;
     if (approval.state === 'rejected') refused.set(plan.planHash, 'rejected');
     if (approval.state !== 'expired' || approval.atMs <= planning.rerequestedAtMs) continue;
     lastExpiredAtMs = approval.atMs;

@@ -75,7 +75,7 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
     ...optionalWrittenField(present, decision),
     rows: rowsOf(sources, { ...decision, plan }, summary, isAhead),
     unverified: proposalReasonLines(proposalView(plan)),
-    diff: plansOf(sources, plan).flatMap((one) => [
+    diff: decisionsOf(sources, { ...decision, plan }).flatMap(({ plan: one }) => [
       ...patchLinesOf(one),
       ...rollbackDiffLines(one, sources.inventory ?? null),
     ]),
@@ -90,12 +90,11 @@ export function buildApprovalCard(given: SituationSources, id: DecisionId): Appr
 const decisionsOf = ({ knowledge }: SituationSources, decision: Decision): Decision[] =>
   decision.plan.parts ? partsOf(knowledge, decision.plan) : [decision];
 
-const plansOf = ({ knowledge }: SituationSources, plan: Plan): Plan[] =>
-  plan.parts ? partsOf(knowledge, plan).map((part) => part.plan) : [plan];
-
 /** A storm's request has a line for every step of every part, so its card shows each target that an approval covers. */
 function stormChangeLines(sources: SituationSources, plan: Plan): string[] {
-  const lines = plansOf(sources, plan).flatMap((part) => (part.undoes ? planTitle(part) : changeLines(sources, part)));
+  const lines = partsOf(sources.knowledge, plan).flatMap(({ plan: part }) =>
+    part.undoes ? planTitle(part) : changeLines(sources, part),
+  );
   return [renderStatement(plan.summary), ...lines];
 }
 

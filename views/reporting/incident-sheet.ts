@@ -1,4 +1,5 @@
 import { manualRepairOf } from '../../agent/knowledge/briefing/changes.ts';
+import { decisionsOfIncidents } from '../../agent/knowledge/decision-index.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { recordedDiagnosisOf } from '../../agent/knowledge/incident-title.ts';
 import type { Knowledge } from '../../agent/knowledge/knowledge.ts';
@@ -124,7 +125,7 @@ function figuresOf({ knowledge, incident, nowMs }: IncidentSheetInput, { ran, he
       value: ran.length === 0 ? term('none') : t`${helped.length} of ${ran.length} helped`,
       beside:
         claims.length === 0
-          ? t`${[...knowledge.decisions.values()].filter(({ plan }) => plan.incidentId === id).length} considered`
+          ? t`${decisionsOfIncidents(knowledge, [id]).length} considered`
           : t`${claims.filter(({ hit }) => hit).length} of ${claims.length} expectations met`,
     },
     {

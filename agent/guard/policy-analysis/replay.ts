@@ -8,7 +8,7 @@ import type { ActionHistoryEntry } from '../../knowledge/track-record.ts';
 import type { Policy } from '../../policy/policy.ts';
 import { severityWithoutIncident } from '../../policy/selector.ts';
 import { strictestEffect } from '../build-verdict.ts';
-import { decideVerdict } from '../decide.ts';
+import { decideVerdictWithoutHints } from '../decide.ts';
 import type { ClusterFacts } from '../facts.ts';
 import { planFootprintOf } from '../footprint.ts';
 
@@ -74,7 +74,7 @@ function replayOne(
   const actions = plan.steps.map((step) => step.action);
   const bound = { ...plan, footprint: planFootprintOf(actions, inventory) };
   const facts = { ...factsThen(plan, verdict, policy, inventory, history), severity, evidence: () => verdict.evidence };
-  const newVerdict = decideVerdict({
+  const newVerdict = decideVerdictWithoutHints({
     plan: bound,
     purpose: 'apply',
     facts,

@@ -11,15 +11,12 @@ import { type Statement, statement, templated } from '../../../model/statement.t
 import { lastDecision } from '../blocks.ts';
 import type { Decision, Knowledge } from '../knowledge.ts';
 import { isRuledOutByModel } from '../model-answer.ts';
-import { decidingFaultOf, isPlanOfIncident, isStorm, type StormIncident } from '../storms.ts';
+import { decidingFaultOf, decisionsShownUnder, isStorm, type StormIncident } from '../storms.ts';
 import { writtenLinesOf } from './written-lines.ts';
 import { isWholeOnPage } from './written-page.ts';
 
-const requestsOf = (knowledge: Knowledge, incidentId: IncidentId): Decision[] => [
-  ...knowledge.decisions
-    .values()
-    .filter(({ plan, approval }) => approval?.state === 'requested' && isPlanOfIncident(knowledge, plan, incidentId)),
-];
+const requestsOf = (knowledge: Knowledge, incidentId: IncidentId): Decision[] =>
+  decisionsShownUnder(knowledge, incidentId).filter(({ approval }) => approval?.state === 'requested');
 
 /**
  * The repair that an incident's summary describes: the one that runs or asks, or else the latest that may still start.
