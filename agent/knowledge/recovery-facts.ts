@@ -25,7 +25,8 @@ export function rememberClearedSignal(knowledge: RecoveryScope, signal: Signal):
 
 export function forgetClearedSignals(knowledge: RecoveryScope, { resolvedAtMs, signalIds }: Incident): void {
   if (resolvedAtMs === null) return;
-  for (const id of signalIds) if (!isOfOpenIncident(knowledge, id)) knowledge.clearedSignals.delete(id);
+  for (const id of signalIds)
+    if (knowledge.clearedSignals.has(id) && !isOfOpenIncident(knowledge, id)) knowledge.clearedSignals.delete(id);
 }
 
 export function rememberAcceptedLevels(
