@@ -1,8 +1,15 @@
 import { idsNamed, measuredEntity } from '../../model/cluster/entity-alias.ts';
+import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { type EntityKind, type EntityRef, entityKey, entityKinds } from '../../model/entity.ts';
 import type { Inventory } from '../../model/inventory.ts';
 import type { Slo } from '../../model/telemetry/slo.ts';
 import { isInInventory } from './inventory-index.ts';
+
+const namesOf = memoizeWeak((inventory: Inventory) => {
+  const all = allEntities(inventory);
+  // Node groups and resources are often named after a workload, and the bare name then means the workload.
+  return { all, usual: all.filter(({ kind }) => kind !== 'node-group' && kind !== 'resource') };
+});
 
 /**
  * Finds the entities that an id (`worker-3`) or a key (`instance/worker-3`) may refer to; more than one means it is
@@ -10,13 +17,8 @@ import { isInInventory } from './inventory-index.ts';
  * `east/worker-3`. Aliases come last.
  */
 export function findEntities(inventory: Inventory, name: string): EntityRef[] {
-  const all = allEntities(inventory);
-  // Node groups and resources are often named after a workload, and the bare name then means the workload.
-  const found = matchEntities(
-    all.filter(({ kind }) => kind !== 'node-group' && kind !== 'resource'),
-    inventory,
-    name,
-  );
+  const { all, usual } = namesOf(inventory);
+  const found = matchEntities(usual, inventory, name);
   if (found.length > 0) return found;
   const others = matchEntities(all, inventory, name);
   const aliased = (kind: EntityKind) =>
@@ -35,7 +37,7 @@ function instancesByOwnName({ workloads, instances }: Inventory, name: string): 
 }
 
 function matchEntities(all: readonly EntityRef[], inventory: Inventory, name: string): EntityRef[] {
-  const exact = all.filter((entity) => entity.id === name || entityKey(entity) === name);
+  const exact = all.filter((entity) => name.endsWith(entity.id) && (entity.id === name || entityKey(entity) === name));
   if (exact.length > 0) return exact;
   const named = new Set(inventory.instances.filter((one) => one.name === name).map(({ id }) => id));
   const isShort = ({ kind, id }: EntityRef) =>

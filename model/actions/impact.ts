@@ -1,4 +1,5 @@
 import type { RolloutPace } from '../cluster/rollout-pace.ts';
+import { edgesTo } from '../cluster/topology-edge.ts';
 import type { ClusterView, InventoryView, MemberView } from './cluster-view.ts';
 
 /** What one action takes out of service, moves or interrupts, regardless of its health. */
@@ -67,8 +68,7 @@ export function scalingImpact(
 }
 
 export function consumerWorkloadsOf(queueId: string, inventory: InventoryView): string[] {
-  return inventory.edges
-    .filter((edge) => edge.kind === 'consumes-from' && edge.to.kind === 'queue' && edge.to.id === queueId)
-    .filter((edge) => edge.from.kind === 'workload')
+  return edgesTo(inventory.edges, { kind: 'queue', id: queueId })
+    .filter((edge) => edge.kind === 'consumes-from' && edge.from.kind === 'workload')
     .map((edge) => edge.from.id);
 }

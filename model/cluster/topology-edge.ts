@@ -29,13 +29,13 @@ export interface TopologyEdge {
   };
 }
 
+type Ends = Pick<TopologyEdge, 'from' | 'to'>;
+
 /** Returns a function that finds the edges with an entity at one end, in their order, through an index of each list. */
 function edgesAt(end: 'from' | 'to') {
-  const byId = memoizeWeak((edges: readonly TopologyEdge[]) => Map.groupBy(edges, (edge) => edge[end].id));
-  return (edges: readonly TopologyEdge[], { kind, id }: EntityRef): TopologyEdge[] =>
-    byId(edges)
-      .get(id)
-      ?.filter((edge) => edge[end].kind === kind) ?? [];
+  const byId = memoizeWeak((edges: readonly Ends[]) => Map.groupBy(edges, (edge) => edge[end].id));
+  return <Edge extends Ends>(edges: readonly Edge[], { kind, id }: EntityRef): Edge[] =>
+    (byId(edges).get(id) as Edge[] | undefined)?.filter((edge) => edge[end].kind === kind) ?? [];
 }
 
 export const edgesFrom = edgesAt('from');

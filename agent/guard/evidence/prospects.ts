@@ -3,8 +3,9 @@ import type { ProvableKind } from '../../../model/plans/plan-evidence.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ServiceScope } from '../../analyze/services/readings.ts';
 import { slisServedBy } from '../../analyze/slis/application-state.ts';
-import { slisBeside } from '../../analyze/slis/bad-work.ts';
 import { mayBeCountedBy, unconfirmedDrafts, whyMeasuresUnconfirmed } from '../../monitor/drafted-profiles.ts';
+import { applicationOf } from '../../monitor/slis/applications.ts';
+import { slisOfApplication } from '../../monitor/slis/sli-index.ts';
 import { replicasIn } from './evidence-case.ts';
 import { holdsNoData, measuresOf, type WorkloadMeasures } from './stateless.ts';
 import { whyQueuesUnconfirmed, withoutDraftedCounts } from './unconfirmed.ts';
@@ -51,8 +52,10 @@ function whyUnprovable(
   return null;
 }
 
-const hasTrustedSliBeside = (scope: ServiceScope, id: string): boolean =>
-  slisBeside(withoutDraftedCounts(scope), [id]).some(({ isTrusted }) => isTrusted);
+function hasTrustedSliBeside(scope: ServiceScope, id: string): boolean {
+  const { monitor } = withoutDraftedCounts(scope);
+  return slisOfApplication(monitor.work, applicationOf(monitor, id)).some(({ isTrusted }) => isTrusted);
+}
 
 /** Whether a workload meets the conditions of a bounded trial that do not depend on the fault. */
 function mayBeTried(kind: ProvableKind, id: string, scope: ServiceScope, { requests }: WorkloadMeasures): boolean {
