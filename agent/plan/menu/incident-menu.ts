@@ -4,14 +4,13 @@ import { readerOfTeams, teamsOfIncident } from '../model/team-reader.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { ProposalContext } from '../proposals/context.ts';
 import { situationOf } from '../situation.ts';
-import type { PlannedEntry } from './choices.ts';
-import { menuOf } from './menu.ts';
+import { choicesOfMenu, type ListedChoice } from './menu.ts';
 
 /** The menu of an incident, with the workloads that it covers. These belong to the teams that the incident involves. */
 export function incidentMenuOf(
   agent: AgentStateForPlanner,
   context: ProposalContext,
-): { readonly entries: readonly PlannedEntry[]; readonly workloadIds: readonly string[] } {
+): { readonly entries: readonly ListedChoice[]; readonly workloadIds: readonly string[] } {
   const { incident, topology, signals, diagnosis, nowMs } = context;
   const { mayRead } = readerOfTeams(topology.inventory, teamsOfIncident(agent.knowledge, topology.inventory, incident));
   const workloadIds = workloadsOfBrief(agent, incident, nowMs, mayRead);
@@ -31,5 +30,5 @@ export function incidentMenuOf(
         onsetMs: incident.openedAtMs,
       },
     };
-  return { entries: menuOf({ ...situation, ...pushed }, workloadIds), workloadIds };
+  return { entries: choicesOfMenu({ ...situation, ...pushed }, workloadIds), workloadIds };
 }

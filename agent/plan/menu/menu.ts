@@ -1,4 +1,5 @@
 import { whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
+import { lazily } from '../../../model/collections/memoize.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import { isPageOnlyPlan } from '../../../model/plan.ts';
@@ -25,9 +26,16 @@ import { stepChoices } from './step-choices.ts';
 /** Bounds the size of the brief, and the number of plans that the guard evaluates for it. */
 const entriesMax = 64;
 
-type Ruling = Pick<PlannedEntry, 'verdict' | 'why' | 'draft'>;
+type Ruling = Pick<PlannedEntry, 'verdict' | 'why'>;
 
-const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')), draft: null };
+export interface ListedChoice extends Pick<PlannedEntry, 'draft' | 'isOfRules'> {
+  readonly choice: MenuChoice;
+  /** Asks the guard, which costs more than all the rest of an entry. */
+  readonly ruling: () => Ruling;
+}
+
+const permitted: Ruling = { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) };
+const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')) };
 
 /**
  * Everything that could be done about an incident, each entry with what would happen if it were chosen. It holds the
@@ -35,6 +43,23 @@ const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it chan
  * @param workloadIds the most relevant first, since the entries of the last ones are left out if there are too many
  */
 export function menuOf(situation: Situation, workloadIds: readonly string[]): readonly PlannedEntry[] {
+  const entries = choicesOfMenu(situation, workloadIds).map(({ choice, ruling, draft, isOfRules }) => ({
+    ...choice,
+    ...ruling(),
+    draft,
+    ...detailsOfChoice(choice, situation),
+    isOfRules,
+    does: describeChoice(choice, situation, draft ?? undefined),
+  }));
+  const passive = (['wait', 'hand-over'] as const).map((action) => {
+    const choice = { action, target: null, value: null };
+    return { ...choice, ...alwaysPossible, draft: null, isOfRules: false, does: describeChoice(choice, situation) };
+  });
+  return [...entries, ...passive].map((entry, index) => ({ id: `M${index + 1}`, ...entry }));
+}
+
+/** The choices on the menu that change something, in its order. */
+export function choicesOfMenu(situation: Situation, workloadIds: readonly string[]): ListedChoice[] {
   const { moveScope, topology } = situation;
   const ofRules = offersOfRules(situation)
     .filter(({ draft }) => !isPageOnlyPlan(draft))
@@ -45,37 +70,23 @@ export function menuOf(situation: Situation, workloadIds: readonly string[]): re
   const planned = ofRules.map(({ draft }) => choiceOf(draft, topology));
   // The plans of the rules keep the place of their general twin, so that the order does not suggest a culprit.
   const ownPlans = planned.filter((choice) => !general.some((other) => isSameChoice(choice, other)));
-  const unattended = applyVetoes(ofRules, situation).kept.filter(willRunUnattended);
+  const unattended = lazily(() => applyVetoes(ofRules, situation).kept.filter(willRunUnattended));
   const all: readonly (MenuChoice & { isLargerSize?: boolean })[] = [...ownPlans, ...general].filter(
     (choice, index, list) => list.findIndex((other) => isSameChoice(choice, other)) === index,
   );
-  const entries = all
+  return all
     .toSorted((a, b) => Number(a.isLargerSize ?? false) - Number(b.isLargerSize ?? false))
     .values()
     .flatMap((choice) => {
-      const ruling = rulingOn(choice, situation, ofRules, unattended);
-      return ruling === null || (choice.isLargerSize && ruling.verdict === 'deny') ? [] : [{ choice, ruling }];
+      const listed = listChoice(choice, situation, ofRules, unattended);
+      return listed === null || (choice.isLargerSize && listed.ruling().verdict === 'deny')
+        ? []
+        : [{ ...listed, choice }];
     })
     .take(entriesMax)
     .toArray()
     .sort((a, b) => all.indexOf(a.choice) - all.indexOf(b.choice))
-    .map(({ choice: { isLargerSize: _, ...choice }, ruling }) => {
-      const known = ofRules.find(({ draft }) => isSameChoice(choiceOf(draft, topology), choice));
-      const draft = known?.draft ?? ruling.draft;
-      return {
-        ...choice,
-        ...ruling,
-        draft,
-        ...detailsOfChoice(choice, situation),
-        isOfRules: known !== undefined,
-        does: describeChoice(choice, situation, draft ?? undefined),
-      };
-    });
-  const passive = (['wait', 'hand-over'] as const).map((action) => {
-    const choice = { action, target: null, value: null };
-    return { ...choice, ...alwaysPossible, isOfRules: false, does: describeChoice(choice, situation) };
-  });
-  return [...entries, ...passive].map((entry, index) => ({ id: `M${index + 1}`, ...entry }));
+    .map(({ choice: { isLargerSize: _, ...choice }, ...listed }) => ({ ...listed, choice }));
 }
 
 /** The deleted workloads of the same application and teams. They are not listed, but their deletion can be undone. */
@@ -108,30 +119,39 @@ function generalChoices(
 }
 
 /** Null if the entry would change nothing, or no engine can carry it out. */
-function rulingOn(
+function listChoice(
   choice: MenuChoice,
   situation: Situation,
   ofRules: readonly Candidate[],
-  unattended: readonly Candidate[],
-): Ruling | null {
-  const isThisChoice = ({ draft }: Candidate) => isSameChoice(choiceOf(draft, situation.topology), choice);
-  const auto = { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) } as const;
-  if (unattended.some(isThisChoice)) return { ...auto, draft: null };
+  unattended: () => readonly Candidate[],
+): ListedChoice | null {
+  const known = ofRules.filter(({ draft }) => isSameChoice(choiceOf(draft, situation.topology), choice));
   // The rules may be offering the same plan as a guess, which asks. The entry must say what happens once the model chooses it.
   const asChosen = { ...situation, last: null };
   const candidates = [
     ...offersForChoice(situation, choice, ofRules).map((offer) => candidateOf(offer, asChosen)),
-    ...ofRules.filter(isThisChoice),
+    ...known,
   ];
+  const first = known[0] ?? candidates[0];
+  if (first === undefined) {
+    const why = whyNotUndone(choice, situation);
+    return why && { choice, draft: null, isOfRules: false, ruling: () => ({ verdict: 'deny', why }) };
+  }
+  const ruling = lazily(() =>
+    known.some((one) => unattended().includes(one)) ? permitted : rulingOn(choice, candidates, situation),
+  );
+  return { choice, draft: first.draft, isOfRules: known.length > 0, ruling };
+}
+
+function rulingOn(choice: MenuChoice, candidates: readonly Candidate[], situation: Situation): Ruling {
   const refusals = candidates.map((candidate) => whyRefused(candidate, situation));
-  const draft = candidates[0]?.draft ?? null;
   const isPermitted = (candidate: Candidate, index: number) =>
     refusals[index] === null && candidate.evidence === 'model' && willRunUnattended(candidate);
-  if (situation.agent.options.advice?.plans && candidates.some(isPermitted)) return { ...auto, draft };
+  if (situation.agent.options.advice?.plans && candidates.some(isPermitted)) return permitted;
   const asking = candidates[refusals.indexOf(null)];
-  if (asking !== undefined) return { verdict: 'ask', why: whyAsking(choice, asking, situation), draft };
-  const why = refusals[0] ?? whyNotUndone(choice, situation);
-  return why && { verdict: 'deny', why, draft };
+  return asking
+    ? { verdict: 'ask', why: whyAsking(choice, asking, situation) }
+    : { verdict: 'deny', why: refusals[0]! };
 }
 
 /** The work that a restart interrupts cannot be brought back, so the reader is told of any sign of it. */

@@ -5,7 +5,7 @@ import { calleesOf, servicesBehind } from '../../analyze/services/service-graph.
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { isSamePlace } from '../../guard/menu-choices.ts';
 import type { ProposalContext } from '../proposals/context.ts';
-import type { PlannedEntry } from './choices.ts';
+import type { ListedChoice } from './menu.ts';
 
 /** The entities that an incident names: its causes, itself, and those of its signals, in that order. */
 export function suspectsOf({ incident, diagnosis, signals }: ProposalContext): EntityRef[] {
@@ -36,9 +36,9 @@ export function sparesBystanders(context: ProposalContext, steps: readonly Pick<
 }
 
 /** Orders entries for a list that is shorter than the menu: the rules' plans, what acts on a suspect, and bystanders last. */
-export function byNearnessIn(context: ProposalContext): (a: PlannedEntry, b: PlannedEntry) => number {
+export function byNearnessIn(context: ProposalContext): (a: ListedChoice, b: ListedChoice) => number {
   const suspects = suspectsOf(context);
-  const placeOf = memoizeWeak(({ isOfRules, target, draft }: PlannedEntry) => {
+  const placeOf = memoizeWeak(({ isOfRules, choice: { target }, draft }: ListedChoice) => {
     if (isOfRules) return 0;
     if (!sparesBystanders(context, draft?.steps ?? [])) return 3;
     return target !== null && suspects.some((entity) => isSamePlace(entity, target, context.topology)) ? 1 : 2;

@@ -2,8 +2,8 @@ import { actionEntryOf, isCustomAction } from '../../../model/actions.ts';
 import { entityKey } from '../../../model/entity.ts';
 import { isPreparationStep } from '../../../model/plan.ts';
 import { candidateActionsMax } from '../../../model/plans/proposal.ts';
-import type { PlannedEntry } from '../menu/choices.ts';
 import { incidentMenuOf } from '../menu/incident-menu.ts';
+import type { ListedChoice } from '../menu/menu.ts';
 import { byNearnessIn, suspectsOf } from '../menu/suspects.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { CandidatePlanStep } from './bind-candidate.ts';
@@ -53,11 +53,11 @@ export function movesOfMenu(
 function proposableStepsOf(
   agent: AgentStateForPlanner,
   context: ProposalContext,
-  entry: PlannedEntry,
+  entry: ListedChoice,
 ): CandidatePlanStep[] {
   const steps = (entry.draft?.steps ?? []).filter((step) => !isPreparationStep(step));
   // Restarting many replicas in turn is no single move, and the menu lists those with a symptom singly.
-  if (entry.action === 'restart' && !entry.isOfRules && steps.length > 1) return [];
+  if (entry.choice.action === 'restart' && !entry.isOfRules && steps.length > 1) return [];
   const listed = steps
     .filter(({ action }) => !isCustomAction(action) && !actionEntryOf(action).namedOnly)
     .slice(0, valuesMax);
