@@ -9,10 +9,11 @@ import { readsEvidence } from '../guard/rules.ts';
 import { awaitsWave } from '../guard/waves.ts';
 import { openIncidents, silencedUntilMs } from '../knowledge/incident-queries.ts';
 import type { Decision } from '../knowledge/knowledge-types.ts';
+import { incidentUndoingFor } from '../knowledge/undo-queries.ts';
 import { grantsTrials } from '../policy/grants-trials.ts';
 import type { Policy } from '../policy/policy.ts';
 import type { StepLog } from '../step-log.ts';
-import { candidateOf } from './candidate.ts';
+import { type Candidate, candidateOf } from './candidate.ts';
 import { adopt, dropCurrent, unapprovedPlans } from './decide.ts';
 import { askModelToPlan } from './model/trigger.ts';
 import { recordOptions } from './options.ts';
@@ -91,9 +92,8 @@ function planOpenIncidents(agent: AgentStateForPlanner, log: StepLog, nowMs: num
     const own = ownStateOf(agent, planning);
     pace.update(own, surroundingsOf(agent, nowMs), nowMs);
     if (awaitsPreview || pace.isResting) continue;
-    reviews.spend();
     pace.noteReview([...own, ...awaited]);
-    review(agent, log, incident, nowMs);
+    reviews.spend(incident, review(agent, log, incident, nowMs));
   }
   for (const planning of agent.planner.byIncident.values()) {
     const incident = agent.knowledge.incidents.get(planning.incidentId);
@@ -127,13 +127,23 @@ function learnRepair(
   planning.watch = null;
 }
 
-/** The sources propose, the vetoes drop, and the best of the rest becomes the decision. */
-function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): void {
+/** @returns the candidates that the sources have proposed */
+function review(agent: AgentStateForPlanner, log: StepLog, incident: Incident, nowMs: number): Candidate[] {
   const situation = situationOf(agent, incident, nowMs);
-  if (situation === null || isApprovalAwaitingEngine(agent.monitor, situation.last, nowMs)) return;
-  const { last } = situation;
+  if (situation === null || isApprovalAwaitingEngine(agent.monitor, situation.last, nowMs)) return [];
+  // One undo may stand for a hundred faults of a storm. They get no plan of their own until it has ended.
+  const isCovered = incident.stormId !== undefined && incidentUndoingFor(agent.knowledge, incident.id, nowMs) !== null;
+  if (isCovered && !isPending(situation.last)) return [];
+  const candidates = proposeCandidates(situation);
+  choose(situation, log, candidates);
+  return candidates;
+}
+
+/** The vetoes drop candidates, and the best of the rest becomes the decision. */
+function choose(situation: Situation, log: StepLog, candidates: readonly Candidate[]): void {
+  const { agent, incident, last, nowMs } = situation;
   const planning = incidentPlanningOf(agent.planner, incident.id);
-  const { kept, dropped } = applyVetoes(proposeCandidates(situation), situation);
+  const { kept, dropped } = applyVetoes(candidates, situation);
   const drafts = kept.map(({ draft }) => draft);
   // What an operator has asked for gives way only to another repair that needs no operator.
   if (isOfferedAgain(last) && !kept.some((one) => runsUnattended(one) && !covers(last!.plan, one.draft))) return;

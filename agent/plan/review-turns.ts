@@ -1,4 +1,5 @@
 import type { Incident } from '../../model/incident.ts';
+import type { Candidate } from './candidate.ts';
 import type { AgentStateForPlanner } from './planner-scope.ts';
 import { type IncidentPlanning, incidentPlanningOf } from './planner-state.ts';
 import { twinTimeoutMs } from './rehearsal/twin-requests.ts';
@@ -24,7 +25,7 @@ export class ReviewTurns {
 
   /** If not all can have a turn, those that have waited longest come first. A new incident has waited longest of all. */
   inOrder(incidents: readonly Incident[]): readonly Incident[] {
-    if (incidents.length <= this.#left) return incidents;
+    if (incidents.length <= this.#left && incidents.every(({ stormId }) => stormId === undefined)) return incidents;
     const waitedMs = ({ id }: Incident) =>
       Math.abs(this.#nowMs - incidentPlanningOf(this.#planner, id).pace.reviewedAtMs);
     return incidents.toSorted((a, b) => waitedMs(b) - waitedMs(a));
@@ -39,7 +40,9 @@ export class ReviewTurns {
     return awaited.length < overloadedRehearsalsMax;
   }
 
-  spend(): void {
-    this.#left -= 1;
+  /** The guard's work grows with the workloads that a plan reaches, so in a storm the widest candidate takes a turn for each. */
+  spend({ stormId }: Incident, candidates: readonly Candidate[]): void {
+    const widths = stormId === undefined ? [] : candidates.map(({ plan }) => plan.blastRadius.workloads.length);
+    this.#left -= Math.max(1, ...widths);
   }
 }
