@@ -148,18 +148,28 @@ export function updateIncidents(registry: IncidentRegistry, input: IncidentInput
   for (const [first, ...others] of incidentsWithSameCause(registry))
     over.push(...others.map((other) => mergeInto(registry, first!, other, input.nowMs)));
   updateHarm(registry, scope, unaccepted, input.isHarmByModel);
+  updateDueTitles(registry, scope, unaccepted, input);
+  const changed = [...registry.cases.values()]
+    .map((one) => one.incident)
+    .filter((i) => hasIncidentChanged(before.get(i.id), i));
+  return { incidents: [...changed, ...over], diagnoses };
+}
+
+/** Updates the titles of the incidents that have changed, or were diagnosed or checked for harm, in this step. */
+function updateDueTitles(
+  registry: IncidentRegistry,
+  scope: ServiceScope,
+  raised: readonly Signal[],
+  input: IncidentInput,
+): void {
   for (const tracked of registry.cases.values())
     if ([tracked.incident.atMs, tracked.diagnosedAtMs, tracked.harmCheckedAtMs].includes(input.nowMs))
       updateTitle(
         tracked,
         { ...scope, cases: registry.cases },
-        unaccepted,
+        raised,
         input.blamedChangesOf?.(tracked.incident.id) ?? [],
       );
-  const changed = [...registry.cases.values()]
-    .map((one) => one.incident)
-    .filter((i) => hasIncidentChanged(before.get(i.id), i));
-  return { incidents: [...changed, ...over], diagnoses };
 }
 
 /** Gives an incident the signals of a group. Returns the other incidents that held some of them, which it merges. */

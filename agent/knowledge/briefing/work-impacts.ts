@@ -1,5 +1,6 @@
 import { isMetricsRelay } from '../../../model/cluster/entity-alias.ts';
 import { edgesTo } from '../../../model/cluster/topology-edge.ts';
+import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
 import type { Incident } from '../../../model/incident.ts';
 import { inOwnNames } from '../../../model/incidents/own-names.ts';
@@ -10,18 +11,25 @@ import { describeWork } from '../../../model/messages/work-counts.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import type { ApplicationWork, SliStatus } from '../../../model/telemetry/application-work.ts';
 import { probeNameOf, totalWork } from '../../../model/telemetry/sli.ts';
-import { indexInventory } from '../../monitor/inventory-index.ts';
 
 type Members = Pick<ApplicationWork, 'workloadIds'>;
+
+/** By the key of each instance and of each node. */
+const workloadIdsByHost = memoizeWeak((instances: Inventory['instances']) => {
+  const found = new Map<string, string[]>();
+  for (const { id, nodeId, workloadId } of instances)
+    for (const key of [`instance/${id}`, ...(nodeId ? [`node/${nodeId}`] : [])])
+      found.getOrInsert(key, []).push(workloadId);
+  return found;
+});
 
 /** The workloads that an entity is, belongs to, carries or feeds. */
 export function workloadsBehind(inventory: Inventory | null | undefined, entity: EntityRef): string[] {
   const { kind, id } = entity;
   if (kind === 'workload') return [id];
   if (!inventory) return [];
-  const { instances, instancesOfNode } = indexInventory(inventory);
-  if (kind === 'instance') return [instances.get(id)?.workloadId ?? []].flat();
-  if (kind === 'node') return instancesOfNode.get(id)?.map(({ workloadId }) => workloadId) ?? [];
+  if (kind === 'instance' || kind === 'node')
+    return [...(workloadIdsByHost(inventory.instances).get(`${kind}/${id}`) ?? [])];
   return edgesTo(inventory.edges, entity).flatMap(({ from }) => (from.kind === 'workload' ? from.id : []));
 }
 

@@ -14,6 +14,15 @@ export interface PlannedEntry extends MenuEntry {
   readonly isOfRules: boolean;
 }
 
+export type Ruling = Pick<PlannedEntry, 'verdict' | 'why'>;
+
+/** An entry before the guard has been asked about it. */
+export interface ListedChoice extends Pick<PlannedEntry, 'draft' | 'isOfRules'> {
+  readonly choice: MenuChoice;
+  /** Asks the guard, which costs more than all the rest of an entry. */
+  readonly ruling: () => Ruling;
+}
+
 /** Names a plan as the menu does, so that the same action is one entry whichever source drafted it. */
 export function choiceOf(draft: PlanDraft, topology: Topology): MenuChoice {
   const steps = draft.steps.filter((step) => !isPreparationStep(step));

@@ -4,7 +4,8 @@ import { readerOfTeams, teamsOfIncident } from '../model/team-reader.ts';
 import type { AgentStateForPlanner } from '../planner-scope.ts';
 import type { ProposalContext } from '../proposals/context.ts';
 import { situationOf } from '../situation.ts';
-import { choicesOfMenu, type ListedChoice } from './menu.ts';
+import type { ListedChoice } from './choices.ts';
+import { choicesOfMenu } from './menu.ts';
 
 /** The menu of an incident, with the workloads that it covers. These belong to the teams that the incident involves. */
 export function incidentMenuOf(

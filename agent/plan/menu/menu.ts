@@ -18,21 +18,13 @@ import { changesUndoneBy } from '../sources/draft-choice.ts';
 import { offersForChoice } from '../sources/model-choices.ts';
 import { offersOfRules } from '../sources/source-table.ts';
 import { applyVetoes, whyRefused } from '../vetoes/veto-table.ts';
-import { choiceOf, type PlannedEntry } from './choices.ts';
+import { choiceOf, type ListedChoice, type PlannedEntry, type Ruling } from './choices.ts';
 import { describeChoice, detailsOfChoice } from './describe-choice.ts';
 import { choicesForWorkload, undoChoices } from './general-choices.ts';
 import { stepChoices } from './step-choices.ts';
 
 /** Bounds the size of the brief, and the number of plans that the guard evaluates for it. */
 const entriesMax = 64;
-
-type Ruling = Pick<PlannedEntry, 'verdict' | 'why'>;
-
-export interface ListedChoice extends Pick<PlannedEntry, 'draft' | 'isOfRules'> {
-  readonly choice: MenuChoice;
-  /** Asks the guard, which costs more than all the rest of an entry. */
-  readonly ruling: () => Ruling;
-}
 
 const permitted: Ruling = { verdict: 'auto', why: templated(phrase('the policy lets it run unattended')) };
 const alwaysPossible: Ruling = { verdict: 'auto', why: templated(phrase('it changes nothing')) };

@@ -5,7 +5,7 @@ import { calleesOf, servicesBehind } from '../../analyze/services/service-graph.
 import { unhealthyInstances } from '../../analyze/unhealthy.ts';
 import { isSamePlace } from '../../guard/menu-choices.ts';
 import type { ProposalContext } from '../proposals/context.ts';
-import type { ListedChoice } from './menu.ts';
+import type { ListedChoice } from './choices.ts';
 
 /** The entities that an incident names: its causes, itself, and those of its signals, in that order. */
 export function suspectsOf({ incident, diagnosis, signals }: ProposalContext): EntityRef[] {
