@@ -151,14 +151,16 @@ const removed = ['P1', 'detector-pass', 'P2', 'half-space-trees'];
  * prints the results, whether or not
  * they meet their goals, and returns the exit code. `npm run -s bench -- outages [--only NAME...] [--ci] [--keep
  * FOLDER] [-o json]` takes an hour and runs only when named, as does `prediction [--half development|held-out]
- * [--set recordings|traces] [-o json]`, which takes minutes, `faults` (docs/measurements/fault-benchmark.md) and
- * `leaks` (docs/measurements/prediction.md).
+ * [--set recordings|traces] [-o json]`, which takes minutes, `faults` (docs/measurements/fault-benchmark.md),
+ * `leaks` (docs/measurements/prediction.md) and `live-storms` (docs/measurements/large-clusters.md).
  */
 async function main(argv: readonly string[]): Promise<number> {
   if (argv.includes('faults'))
     return (await import('./faults/main.ts')).runFaultBench(argv.filter((word) => word !== 'faults'));
   if (argv.includes('leaks'))
     return (await import('./leaks/main.ts')).runLeakBench(argv.toSpliced(argv.indexOf('leaks'), 1));
+  if (argv.includes('live-storms'))
+    return (await import('./live-storms/main.ts')).runLiveStorms(argv.filter((word) => word !== 'live-storms'));
   if (argv.includes('outages')) return runOutageBench(argv.filter((word) => word !== 'outages'));
   if (argv.includes('prediction'))
     return (await import('./prediction/main.ts')).runPredictionBench(argv.filter((word) => word !== 'prediction'));

@@ -1,0 +1,91 @@
+/** The example's real control plane, with simulated nodes and applications in place of the example's own. */
+import { existsSync, readFileSync } from 'node:fs';
+import { adminShell, exampleDir, kubeconfig, TestNamespace } from '../../test/e2e/kubernetes/cluster.ts';
+import {
+  podsPerDeployment,
+  simulatedNode,
+  startSimulatedApps,
+  widerServiceRange,
+} from '../../test/e2e/kubernetes/simulated-apps.ts';
+import { installAgent } from './agent-pod.ts';
+import type { Stage, StormOptions } from './stage.ts';
+
+const podsPerNamespace = 1_000;
+/** The default of Kubernetes. The example's is shorter. */
+const nodeGraceS = 50;
+
+function nodeAt(index: number): object {
+  const name = `sim-${index}`;
+  const labels = { type: 'fake', 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${index % 3}` };
+  // Addresses that RFC 2544 sets aside for benchmarks.
+  const podCIDR = `198.${18 + (index >> 8)}.${index % 256}.0/24`;
+  return simulatedNode(name, labels, { podCIDR, taints: [{ key: 'type', value: 'fake', effect: 'NoSchedule' }] });
+}
+
+/** Each application's Deployment, by `namespace/name`, and whether all its pods are of its current version and ready. */
+async function readDeployments(): Promise<ReadonlyMap<string, boolean>> {
+  const fields =
+    '{.metadata.namespace}/{.metadata.name} {.status.replicas} {.status.updatedReplicas} {.status.readyReplicas}';
+  const lines = await adminShell(`kubectl get deployments -A -o jsonpath='{range .items[*]}${fields}{"\\n"}{end}'`);
+  const rows = lines.split('\n').map((line) => line.split(' '));
+  const isWhole = (counts: string[]) => counts.filter((count) => Number(count) === podsPerDeployment).length === 3;
+  return new Map(rows.filter(([id]) => id!.includes('/app-')).map(([id, ...counts]) => [id!, isWhole(counts)]));
+}
+
+async function stageCluster(opened: AsyncDisposableStack, { pods, nodes, folder }: StormOptions) {
+  if (existsSync(kubeconfig)) throw new Error(`the example's cluster is running; end it with ${exampleDir}/down`);
+  opened.defer(async () => void (await adminShell(`${exampleDir}/down`)));
+  await adminShell(`${exampleDir}/build helm; NODE_GRACE_S=${nodeGraceS} ${exampleDir}/up
+    . ${exampleDir}/settings.sh; stop load
+    kubectl delete namespace orders shop; kubectl delete nodes -l type=fake`);
+  const items = [widerServiceRange, ...Array.from({ length: nodes }, (_, index) => nodeAt(index))];
+  await adminShell('kubectl create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+  for (let left = pods; left > 0; left -= podsPerNamespace)
+    await startSimulatedApps(await TestNamespace.create(), Math.min(left, podsPerNamespace));
+
+  const { pid, ...agent } = await installAgent(opened, folder);
+  const manager = Number(readFileSync(`${exampleDir}/.run/pids/kube-controller-manager`, 'utf8'));
+  return {
+    ...agent,
+    processes: async () => ({ agent: await pid(), 'kube-controller-manager': manager }),
+    isRepaired: async () => (await readDeployments()).values().every(Boolean),
+  };
+}
+
+/** A tenth of the nodes fall silent. Kubernetes marks them as lost, and evicts their pods five minutes later. */
+export async function stageLostNodes(opened: AsyncDisposableStack, options: StormOptions): Promise<Stage> {
+  const cluster = await stageCluster(opened, options);
+  const lost = Array.from({ length: Math.ceil(options.nodes / 10) }, (_, index) => `sim-${10 * index}`);
+  const fields = '{.spec.nodeName} {.metadata.namespace}/{.metadata.labels.app}';
+  const placed = await adminShell(`kubectl get pods -A -o jsonpath='{range .items[*]}${fields}{"\\n"}{end}'`);
+  const workloads = placed
+    .split('\n')
+    .map((line) => line.split(' '))
+    .flatMap(([node, workload]) => (lost.includes(node!) ? [workload!] : []));
+  return {
+    ...cluster,
+    description: `${lost.length} of ${options.nodes} nodes are lost, with ${workloads.length} of ${options.pods} pods`,
+    struck: new Set([...lost, ...workloads]),
+    // KWOK then sends no heartbeats for them, and leaves their pods alone.
+    strike: async () => void (await adminShell(`kubectl annotate nodes ${lost.join(' ')} kwok.x-k8s.io/node-`)),
+  };
+}
+
+/** Every fifth Deployment gets an image that cannot be pulled. */
+export async function stageBadRelease(opened: AsyncDisposableStack, options: StormOptions): Promise<Stage> {
+  const cluster = await stageCluster(opened, options);
+  const all = [...(await readDeployments()).keys()];
+  const released = all.filter((id) => Number(id.split('-').at(-1)) % 5 === 0);
+  const commands = Map.groupBy(released, (id) => id.split('/')[0])
+    .entries()
+    .map(([namespace, ids]) => {
+      const names = ids.map((id) => id.split('/')[1]).join(' ');
+      return `kubectl -n ${namespace} set image deployments ${names} app=docker.io/homeostat/example:missing`;
+    });
+  return {
+    ...cluster,
+    description: `${released.length} of ${all.length} Deployments get a bad image, among ${options.pods} pods`,
+    struck: new Set(released),
+    strike: async () => void (await adminShell([...commands].join('\n'))),
+  };
+}
