@@ -347,10 +347,7 @@ export class KubeClusterWatch {
     const containments = listIsolatedPods(this.#cluster, this.#members);
     return {
       conditions: [...this.#conditions, ...containmentConditions(containments)],
-      revertibleChanges: this.#changes.revertible(this.#conditions).map((change) => ({
-        ...change,
-        ...(change.isOffered && { rehearsal: this.#diagnostician.goingBack.ofRevert(history, change.id) }),
-      })),
+      revertibleChanges: this.#diagnostician.goingBack.withReverts(this.#changes.revertible(this.#conditions), history),
       patchTargets: this.#options.patchTargets?.all(history) ?? [],
       containments,
       managedTopics: strimziTopicsOf(this.#diagnostician.customResources),

@@ -15,7 +15,7 @@ import { sanitizeErrorLine } from '../../shared/error-text.ts';
 import { KubeApiError } from '../../shared/kube-api.ts';
 import { ActionRefusedError } from '../action-call.ts';
 import { kubeCollections } from '../collections.ts';
-import type { DiagnosisGraph } from '../conditions/graph.ts';
+import { DiagnosisGraph } from '../conditions/graph.ts';
 import { idOfObjectRef } from '../conditions/workloads.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { fieldsToRestore } from '../history/restore.ts';
@@ -127,6 +127,7 @@ function describe(graph: DiagnosisGraph, patched: PatchedObject & { before: Kube
       owner: owner && `${ownerKindLabels[owner.kind]} ${owner.name}`,
       demands: demandsOfPatch(patched),
     },
-    rehearsal: rehearseKubeObject(graph.snapshot, ref, after),
+    // The cluster may have changed during the dry run.
+    rehearsal: rehearseKubeObject(new DiagnosisGraph(graph.snapshot), ref, after),
   };
 }

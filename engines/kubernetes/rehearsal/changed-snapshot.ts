@@ -25,7 +25,7 @@ export function changedSnapshotOf(
   }
   const swap = (object: unknown) => replaced.get(object) ?? object;
   const objects = {
-    all: (name) => snapshot.objects.all(name).map(swap),
+    all: (name) => graph.all(name).map(swap),
     get: (name, id) => swap(snapshot.objects.get(name, id)),
     isSynced: (name, namespace) => snapshot.objects.isSynced(name, namespace),
   } as SyncedKubeObjects;

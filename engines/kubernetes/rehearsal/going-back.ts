@@ -1,6 +1,8 @@
+import type { RevertibleChange } from '../../../model/changes/revertible-change.ts';
 import type { Condition, ObjectRef } from '../../../model/conditions/condition.ts';
 import type { Workload } from '../../../model/inventory.ts';
 import { type GraphRehearsal, unknownGraphRehearsal } from '../../../model/patches/graph-rehearsal.ts';
+import { DiagnosisGraph } from '../conditions/graph.ts';
 import type { CachedKubeObject } from '../conditions/shapes.ts';
 import type { DiagnosisSnapshot } from '../conditions/snapshot.ts';
 import type { KubeChangeHistory } from '../history/change-history.ts';
@@ -11,7 +13,7 @@ import { replicaSetsByDeployment } from '../workloads.ts';
 import { snapshotOfNamespace } from './changed-snapshot.ts';
 import { rehearseKubeChange, rehearseKubeObject } from './rehearse.ts';
 
-/** Each rehearsal diagnoses a namespace twice, so results are reused, and an outage of many workloads is not all rehearsed. */
+/** Each rehearsal diagnoses a whole namespace, so results are reused, and an outage of many workloads is not all rehearsed. */
 const keptMs = 60_000;
 const keptMax = 30;
 /** A rollback is rehearsed for a Deployment that has a finding, or whose release is younger than this. */
@@ -26,16 +28,23 @@ export class GoingBackRehearsals {
     this.#snapshot = snapshot;
   }
 
-  ofRevert(history: KubeChangeHistory, changeId: string): GraphRehearsal {
-    const { change, differences } = history.find(changeId)!;
-    const ref = change.object;
-    return this.#once(changeId, ref, keptMax, (snapshot) =>
-      rehearseKubeObject(snapshot, ref, objectAtSideOfChange(history.copyOf(ref), differences, 'before')),
-    );
+  withReverts(changes: readonly RevertibleChange[], history: KubeChangeHistory): RevertibleChange[] {
+    const once = this.#rehearser(this.#snapshot());
+    return changes.map((one) => {
+      if (!one.isOffered) return one;
+      const { change, differences } = history.find(one.id)!;
+      const ref = change.object;
+      const rehearsal = once(one.id, ref, keptMax, (graph) =>
+        rehearseKubeObject(graph, ref, objectAtSideOfChange(history.copyOf(ref), differences, 'before')),
+      );
+      return { ...one, rehearsal };
+    });
   }
 
   withRollbacks(workloads: readonly Workload[], conditions: readonly Condition[]): Workload[] {
-    const { objects, nowMs } = this.#snapshot();
+    const snapshot = this.#snapshot();
+    const { objects, nowMs } = snapshot;
+    const once = this.#rehearser(snapshot);
     const sets = replicaSetsByDeployment(objects);
     const faults = new Map(
       conditions.flatMap(({ entity, explains, type }) => [entity, ...explains].map(({ id }) => [id, type] as const)),
@@ -51,25 +60,31 @@ export class GoingBackRehearsals {
       ) as unknown as CachedKubeObject;
       const ref = objectRefOf('Deployment', deployment);
       const key = [id, version, previousVersion, faults.get(id)].join();
-      const rollbackRehearsal = this.#once(key, ref, faults.has(id) ? keptMax : keptMax / 3, (snapshot) =>
-        rehearseKubeChange(snapshot, ref, (cached) => ({ ...cached, declared: declared! })),
+      const rollbackRehearsal = once(key, ref, faults.has(id) ? keptMax : keptMax / 3, (graph) =>
+        rehearseKubeChange(graph, ref, (cached) => ({ ...cached, declared: declared! })),
       );
       return { ...workload, rollbackRehearsal };
     });
   }
 
-  #once(key: string, ref: ObjectRef, countMax: number, run: (snapshot: DiagnosisSnapshot) => GraphRehearsal) {
-    const snapshot = this.#snapshot();
+  /** The rehearsals of one snapshot share the diagnosis of each namespace as it is. */
+  #rehearser(snapshot: DiagnosisSnapshot) {
     for (const [old, { atMs }] of this.#kept) if (Math.abs(snapshot.nowMs - atMs) > keptMs) this.#kept.delete(old);
-    if (!this.#kept.has(key) && this.#kept.size < countMax) {
-      let rehearsal = unknownGraphRehearsal;
-      try {
-        rehearsal = run(snapshotOfNamespace(snapshot, ref.namespace));
-      } catch {
-        // A rule that throws must not block the inventory. The diagnosis reports it, and `unknown` permits nothing.
+    const graphs = new Map<string | null, DiagnosisGraph>();
+    const graphOf = (namespace: string | null) => new DiagnosisGraph(snapshotOfNamespace(snapshot, namespace));
+    return (key: string, ref: ObjectRef, countMax: number, run: (graph: DiagnosisGraph) => GraphRehearsal) => {
+      if (!this.#kept.has(key) && this.#kept.size < countMax) {
+        let rehearsal = unknownGraphRehearsal;
+        try {
+          rehearsal = run(graphs.getOrInsertComputed(ref.namespace, graphOf));
+        } catch {
+          // A rule that throws must not block the inventory. The diagnosis reports it, and `unknown` permits nothing.
+          // The graph then holds half a diagnosis, which the next rehearsal must not trust.
+          graphs.delete(ref.namespace);
+        }
+        this.#kept.set(key, { atMs: snapshot.nowMs, rehearsal });
       }
-      this.#kept.set(key, { atMs: snapshot.nowMs, rehearsal });
-    }
-    return this.#kept.get(key)?.rehearsal ?? unknownGraphRehearsal;
+      return this.#kept.get(key)?.rehearsal ?? unknownGraphRehearsal;
+    };
   }
 }

@@ -11,7 +11,6 @@ import { diagnoseKubernetes } from '../conditions/diagnose.ts';
 import { locateFields } from '../conditions/field-paths.ts';
 import { DiagnosisGraph } from '../conditions/graph.ts';
 import type { CachedKubeObject } from '../conditions/shapes.ts';
-import type { DiagnosisSnapshot } from '../conditions/snapshot.ts';
 import { DiagnosisSubject } from '../conditions/subject.ts';
 import {
   type DiagnosedWorkload,
@@ -53,35 +52,36 @@ interface Comparison {
 }
 
 /** Rehearses replacing an object by `whole`, which has the form that the API server returns. */
-export function rehearseKubeObject(snapshot: DiagnosisSnapshot, ref: ObjectRef, whole: object): GraphRehearsal {
-  return rehearseKubeChange(snapshot, ref, ({ metadata, status }) =>
+export function rehearseKubeObject(graph: DiagnosisGraph, ref: ObjectRef, whole: object): GraphRehearsal {
+  return rehearseKubeChange(graph, ref, ({ metadata, status }) =>
     toCachedKubeObject(collectionsByKind.get(ref.kind)!, { ...whole, metadata, status } as CachedKubeObject),
   );
 }
 
 /** Applies a change to a copy of the cluster, and diagnoses again. The verdict is about the changed object and its readers. */
 export function rehearseKubeChange(
-  snapshot: DiagnosisSnapshot,
+  graph: DiagnosisGraph,
   ref: ObjectRef,
   change: (cached: CachedKubeObject) => CachedKubeObject,
 ): GraphRehearsal {
-  const graph = new DiagnosisGraph(snapshot);
   const before = graph.find(ref);
   const { namespace } = ref;
   if (before === undefined || namespace === null) return unknownGraphRehearsal;
-  if (!(['pods', 'services'] as const).every((name) => snapshot.objects.isSynced(name, namespace)))
+  if (!(['pods', 'services'] as const).every((name) => graph.snapshot.objects.isSynced(name, namespace)))
     return unknownGraphRehearsal;
   const after = change(before);
   const valuesAt = (object: object, path: string) => locateFields(object, path).map((one) => [one.path, one.value]);
   const changes = (path: string) => !isDeepStrictEqual(valuesAt(before, path), valuesAt(after, path));
   const id = idOfObjectRef(ref);
   const reads = (workload: DiagnosedWorkload) =>
-    new DiagnosisSubject(graph, workload).references.some(({ to }) => idOfObjectRef(to) === id);
+    graph
+      .once(`references ${workload.id}`, () => new DiagnosisSubject(graph, workload).references)
+      .some(({ to }) => idOfObjectRef(to) === id);
   const users = graph.workloadsIn(namespace).filter((one) => one.id === id || reads(one));
   const restarted = users.filter((one) => one.id !== id || changes('declared'));
   const changed = new DiagnosisGraph(changedSnapshotOf(graph, ref, after, restarted));
   const userIds = users.map((one) => one.id);
-  const [had, found] = [diagnoseKubernetes(graph), diagnoseKubernetes(changed)];
+  const [had, found] = [graph.once('conditions', () => diagnoseKubernetes(graph)), diagnoseKubernetes(changed)];
   const [hadLatent, latent] = [latentFaultsOf(graph, namespace, userIds), latentFaultsOf(changed, namespace, userIds)];
   const appeared = [
     ...found.filter(({ type, suspected }) => structural.test(type) && !suspected),

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { locateFields } from '../../../engines/kubernetes/conditions/field-paths.ts';
+import { DiagnosisGraph } from '../../../engines/kubernetes/conditions/graph.ts';
 import { toKubernetesInventory } from '../../../engines/kubernetes/inventory.ts';
 import { objectRefOf } from '../../../engines/kubernetes/objects.ts';
 import { assignPodsToReplicaSlots } from '../../../engines/kubernetes/pod-members.ts';
@@ -20,7 +21,7 @@ function rehearse(object: string, path: string, value: unknown, given = snapshot
   );
   const [, parent, key] = /(.*)\.(.*)/.exec(path)!;
   Object.assign([locateFields(whole, parent!)[0]!.value].flat()[0]!, { [key!]: value });
-  return rehearseKubeObject(given, objectRefOf(kind, whole), whole);
+  return rehearseKubeObject(new DiagnosisGraph(given), objectRefOf(kind, whole), whole);
 }
 
 const env = [{ name: 'SMTP_RELAY', value: 'mail' }];
@@ -56,13 +57,27 @@ test('a change of a CronJob waits for its next run, and unreadable pods give no 
   expect(rehearse('Service/tariffs', 'spec.selector.app', 'tariffs', blind).verdict).toBe('unknown');
 });
 
+const { members } = assignPodsToReplicaSlots(snapshot.objects, new Map());
+const measured = { volumes: new Map(), certificates: new Map() };
+const workloads = toKubernetesInventory(snapshot.objects, members, measured, snapshot.nowMs).workloads!;
+
 test('the rollbacks of failing releases are rehearsed', () => {
-  const { members } = assignPodsToReplicaSlots(snapshot.objects, new Map());
-  const measured = { volumes: new Map(), certificates: new Map() };
-  const { workloads } = toKubernetesInventory(snapshot.objects, members, measured, snapshot.nowMs);
-  const all = new GoingBackRehearsals(() => snapshot).withRollbacks(workloads!, found);
+  const all = new GoingBackRehearsals(() => snapshot).withRollbacks(workloads, found);
   const verdictOf = (name: string) => all.find(({ id }) => id.endsWith(name))!.rollbackRehearsal?.verdict;
   expect(['payouts', 'avatars', 'reminders'].map(verdictOf)).toEqual(['gone', 'needs-running', undefined]);
+});
+
+test('rollbacks that are rehearsed together read their namespace once, and end as each does alone', () => {
+  const all = vi.fn(snapshot.objects.all);
+  const counted = { ...snapshot, objects: { ...snapshot.objects, all } } as typeof snapshot;
+  const releases = workloads.flatMap((one) => [one, { ...one, version: 'another' }]);
+  const together = new GoingBackRehearsals(() => counted).withRollbacks(releases, found);
+  const rehearsed = together.filter(({ rollbackRehearsal }) => rollbackRehearsal);
+  const namespaces = new Set(rehearsed.map(({ id }) => id.split('/')[0]));
+  expect(rehearsed.length).toBeGreaterThan(namespaces.size);
+  expect(all.mock.calls.filter(([name]) => name === 'services')).toHaveLength(namespaces.size);
+  const alone = releases.flatMap((one) => new GoingBackRehearsals(() => snapshot).withRollbacks([one], found));
+  expect(together).toEqual(alone);
 });
 
 test('only the findings whose fix is certain carry a patch', () => {
