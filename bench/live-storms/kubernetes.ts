@@ -14,12 +14,22 @@ const podsPerNamespace = 1_000;
 /** The default of Kubernetes. The example's is shorter. */
 const nodeGraceS = 50;
 
+const settings = `. ${exampleDir}/settings.sh`;
+
+const nameOfNode = (index: number) => `sim-${index}`;
+/** Every tenth node has a KWOK of its own, whose end is that of their kubelets. */
+const isDoomed = (index: number) => index % 10 === 0;
+const startDoomedKwok = `start doomed-kwok $programs/kwok --kubeconfig=$KUBECONFIG --manage-all-nodes=false \\
+  --config=$programs/kwok.yaml --config=$here/missing-image.yaml --node-lease-duration-seconds=${nodeGraceS / 2} \\
+  --manage-nodes-with-annotation-selector=kwok.x-k8s.io/node=doomed`;
+
 function nodeAt(index: number): object {
-  const name = `sim-${index}`;
+  const name = nameOfNode(index);
   const labels = { type: 'fake', 'kubernetes.io/hostname': name, 'topology.kubernetes.io/zone': `zone-${index % 3}` };
   // Addresses that RFC 2544 sets aside for benchmarks.
   const podCIDR = `198.${18 + (index >> 8)}.${index % 256}.0/24`;
-  return simulatedNode(name, labels, { podCIDR, taints: [{ key: 'type', value: 'fake', effect: 'NoSchedule' }] });
+  const spec = { podCIDR, taints: [{ key: 'type', value: 'fake', effect: 'NoSchedule' }] };
+  return simulatedNode(name, { labels, spec, kwok: isDoomed(index) ? 'doomed' : 'fake' });
 }
 
 /** Each application's Deployment, by `namespace/name`, and whether all its pods are of its current version and ready. */
@@ -34,9 +44,9 @@ async function readDeployments(): Promise<ReadonlyMap<string, boolean>> {
 
 async function stageCluster(opened: AsyncDisposableStack, { pods, nodes, folder }: StormOptions) {
   if (existsSync(kubeconfig)) throw new Error(`the example's cluster is running; end it with ${exampleDir}/down`);
-  opened.defer(async () => void (await adminShell(`${exampleDir}/down`)));
+  opened.defer(async () => void (await adminShell(`${settings}; stop doomed-kwok; ${exampleDir}/down`)));
   await adminShell(`${exampleDir}/build helm; NODE_GRACE_S=${nodeGraceS} ${exampleDir}/up
-    . ${exampleDir}/settings.sh; stop load
+    ${settings}; stop load; ${startDoomedKwok}
     kubectl delete namespace orders shop; kubectl delete nodes -l type=fake`);
   const items = [widerServiceRange, ...Array.from({ length: nodes }, (_, index) => nodeAt(index))];
   await adminShell('kubectl create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
@@ -55,7 +65,7 @@ async function stageCluster(opened: AsyncDisposableStack, { pods, nodes, folder 
 /** A tenth of the nodes fall silent. Kubernetes marks them as lost, and evicts their pods five minutes later. */
 export async function stageLostNodes(opened: AsyncDisposableStack, options: StormOptions): Promise<Stage> {
   const cluster = await stageCluster(opened, options);
-  const lost = Array.from({ length: Math.ceil(options.nodes / 10) }, (_, index) => `sim-${10 * index}`);
+  const lost = [...Array(options.nodes).keys()].filter(isDoomed).map(nameOfNode);
   const fields = '{.spec.nodeName} {.metadata.namespace}/{.metadata.labels.app}';
   const placed = await adminShell(`kubectl get pods -A -o jsonpath='{range .items[*]}${fields}{"\\n"}{end}'`);
   const workloads = placed
@@ -66,8 +76,7 @@ export async function stageLostNodes(opened: AsyncDisposableStack, options: Stor
     ...cluster,
     description: `${lost.length} of ${options.nodes} nodes are lost, with ${workloads.length} of ${options.pods} pods`,
     struck: new Set([...lost, ...workloads]),
-    // KWOK then sends no heartbeats for them, and leaves their pods alone.
-    strike: async () => void (await adminShell(`kubectl annotate nodes ${lost.join(' ')} kwok.x-k8s.io/node-`)),
+    strike: async () => void (await adminShell(`${settings}; stop doomed-kwok`)),
   };
 }
 

@@ -12,12 +12,13 @@ export const widerServiceRange = {
   spec: { cidrs: ['10.97.0.0/20'] },
 };
 
-export function simulatedNode(name: string, labels: object = {}, spec: object = {}): object {
+/** @param options.kwok which KWOK process simulates it; the example's is `fake` */
+export function simulatedNode(name: string, { labels = {}, spec = {}, kwok = 'fake' } = {}): object {
   const resources = { cpu: 32, memory: '128Gi', pods: 110 };
   return {
     apiVersion: 'v1',
     kind: 'Node',
-    metadata: { name, labels, annotations: { 'kwok.x-k8s.io/node': 'fake' } },
+    metadata: { name, labels, annotations: { 'kwok.x-k8s.io/node': kwok } },
     spec,
     status: { allocatable: resources, capacity: resources },
   };
