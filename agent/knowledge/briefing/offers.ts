@@ -28,10 +28,13 @@ export function offeredRepairOf(knowledge: Knowledge, incident: Incident): Decis
   const isDropped = last?.approval?.state === 'superseded' || last?.approval?.state === 'withdrawn';
   const open = last !== null && last.outcome === null && !isDropped && !isPageOnlyPlan(last.plan) ? last : null;
   if (open && open.actions.size > 0) return open;
+  // A plan that is dropped before it has asked leaves no record but its incident's state.
+  const mayStart =
+    incident.state !== 'open' && incident.state !== 'abstained' && incident.pendingRecovery === undefined;
   const offers = [
     ...(open?.approval?.state === 'requested' ? [open] : []),
     ...requestsOf(knowledge, incident.id),
-    ...(open && incident.pendingRecovery === undefined ? [open] : []),
+    ...(open && mayStart ? [open] : []),
   ];
   return offers.find(({ plan }) => !isRuledOutByModel(knowledge, plan)) ?? null;
 }

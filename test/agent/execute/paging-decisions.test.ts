@@ -156,6 +156,12 @@ describe('an unhandled incident', () => {
     expect(linesOf(page)).toMatch(status);
   });
 
+  test.each(['open', 'abstained'] as const)('promises no plan that was dropped, and left it %s', (state) => {
+    const [page] = pagingAfter(...planned({ state }), denial('GUARD_HOLD_DOWN'), sample.diagnosis).notes(50_000);
+    expect(page).toBeDefined();
+    expect(linesOf(page)).not.toMatch(/Repair: Restart|about to start/);
+  });
+
   test('names the nearest change while it is open', () => {
     const change = { type: 'change', atMs: -7, what: why, entity: sample.incident.entity } as ChangeRecord;
     const changes = [
