@@ -4,6 +4,8 @@ export interface Installer {
   readonly namespaces: readonly string[];
   /** Those with workloads that belong neither to the cluster itself nor to its monitoring. */
   readonly applicationNamespaces: readonly string[];
+  /** The `ownLimits.memory` that the installed agent has unless its owner changes the file. */
+  readonly memoryBytes: number;
   prepare(request: InstallRequest): Installation;
 }
 

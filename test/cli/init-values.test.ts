@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { addDrafts } from '../../cli/commands/review/commands-file.ts';
 import { commandsSchema } from '../../config/commands/schema.ts';
 import { kubernetesIntegration } from '../../engines/kubernetes/integration.ts';
+import { objectMeta, runningPodStatus } from '../engines/kubernetes/objects.ts';
 import { application, clusterWith, prometheus } from './init-cluster.ts';
 
 const shop = application('shop');
@@ -38,6 +39,19 @@ test.each([
   await init(flags);
   expect(parse(read())).toMatchObject({ writeNamespaces, undoNamespaces: writeNamespaces });
   expect(read()).not.toMatch(/execNamespaces|looks/);
+});
+
+test.each([
+  [2_000, false],
+  [2_500, true],
+])('with %d pods, a warning that the chart’s memory is too little: %s', async (length, warns) => {
+  const spec = { containers: [{ name: 'web', image: 'web' }] };
+  const metadataAt = (index: number) =>
+    objectMeta(`web-${index}`, { namespace: 'shop', uid: `pod-${index}`, ownerReferences });
+  const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'web', uid: 'shop', controller: true }];
+  const pods = Array.from({ length }, (_, i) => ({ metadata: metadataAt(i), spec, status: runningPodStatus(true) }));
+  const { stdout } = await (await clusterWith({ pods })).init();
+  expect(/may need more than its\s+460 MiB/.test(stdout)).toBe(warns);
 });
 
 test('the values hold no secret or local path, and the command names the scanned cluster', async () => {

@@ -6,6 +6,7 @@ import { parsePolicy } from '../../agent/guard/parse-policy.ts';
 import { parseConfig } from '../../config/config.ts';
 import { readProfiles } from '../../config/profile-files.ts';
 import { builtInIntegrations } from '../../daemon/integrations.ts';
+import { chartMemoryBytes } from '../../engines/kubernetes/install/helm-installer.ts';
 import { lookPermissions } from '../../model/investigation/look.ts';
 import { application, clusterWith, prometheus } from '../cli/init-cluster.ts';
 import { canRun } from '../servers/availability.ts';
@@ -110,7 +111,7 @@ describe.runIf(canRun('kubernetes'))('the chart, rendered by Helm without a clus
   });
 
   test.each([
-    ['mode=observe', 460],
+    ['mode=observe', chartMemoryBytes / 2 ** 20],
     ['resources.limits.memory=1.5Gi', 1382],
     ['resources.limits.memory=2G', 1716],
     ['resources.limits.memory=1073741824', 921],

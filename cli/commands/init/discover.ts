@@ -94,7 +94,9 @@ export async function discover(
     { clusterId, profiles },
   );
   const stack = discoverStack(joined, profiles, options.looks === true ? lookPermissions : undefined);
-  const size = clusterSizeAdvice(joined.monitor.observedInventory?.instances.length ?? 0, defaultOwnMemoryBytes);
+  const installed = joined.sources.flatMap(({ result }) => result.installer?.memoryBytes ?? []);
+  const memoryBytes = Math.min(defaultOwnMemoryBytes, ...installed);
+  const size = clusterSizeAdvice(joined.monitor.observedInventory?.instances.length ?? 0, memoryBytes);
   return {
     scans: scans
       .map((scan, index) => ({

@@ -26,6 +26,8 @@ interface WrittenConfig {
 
 /** Also the name of its namespace. */
 export const release = 'homeostat';
+/** The chart gives the agent 90 % of its container's 512 MiB. */
+export const chartMemoryBytes = 460 * 2 ** 20;
 const keySecret = 'homeostat-llm';
 /** Add-ons often have service accounts with cluster-wide permissions, which a patched workload could use. */
 const addOnNamespace = /^(monitoring|observability|logging|prometheus|keda|velero|local-path-storage)$|-operators?$/;
@@ -46,6 +48,7 @@ export function helmInstaller(scanned: ScannedCluster): Installer {
     applicationNamespaces: inUse.filter(
       (name) => !systemNamespace.test(name) && !addOnNamespace.test(name) && !leaving.includes(name),
     ),
+    memoryBytes: chartMemoryBytes,
     prepare: (request) => installationOf(scanned, request),
   };
 }
