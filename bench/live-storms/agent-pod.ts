@@ -34,17 +34,17 @@ export async function installAgent(opened: AsyncDisposableStack, folder: string)
   };
   const install = `helm install homeostat charts/homeostat -n homeostat --create-namespace --wait`;
   await adminShell(`${install} -f ${folder}/helm-values.yaml -f -`, JSON.stringify(values));
+  const podUid = () => adminShell(`${kubectl} get pods -o jsonpath='{.items[*].metadata.uid}'`);
+  const firstUid = await podUid();
   opened.defer(async () => {
-    const state = `${exampleDir}/.run/kubelet/pods/*/volumes/kubernetes.io~empty-dir/state/state`;
-    await adminShell(
-      `cp -r ${state} ${folder}; cat ${exampleDir}/.run/pod-logs/homeostat_*/agent/* >${folder}/agent.log`,
-    );
+    const [run, uid] = [`${exampleDir}/.run`, await podUid()];
+    await adminShell(`cp -r ${run}/kubelet/pods/${uid}/volumes/kubernetes.io~empty-dir/state/state ${folder}
+      cat ${run}/pod-logs/homeostat_*_${uid}/agent/* >${folder}/agent.log
+      helm uninstall homeostat -n homeostat; ${kubectl} delete pods --all --grace-period=1`);
   });
 
   const status = (field: string) =>
     adminShell(`${kubectl} get pods -o jsonpath='{.items[*].status.containerStatuses[?(@.name=="agent")].${field}}'`);
-  const podUid = () => adminShell(`${kubectl} get pods -o jsonpath='{.items[*].metadata.uid}'`);
-  const firstUid = await podUid();
   let pid: number | null = null;
   return {
     /** Null while its container is not running. */

@@ -1,5 +1,6 @@
 /** The example's real control plane, with simulated nodes and applications in place of the example's own. */
 import { existsSync, readFileSync } from 'node:fs';
+import { until } from '../../test/e2e/fixture/until.ts';
 import { adminShell, exampleDir, kubeconfig, TestNamespace } from '../../test/e2e/kubernetes/cluster.ts';
 import {
   podsPerDeployment,
@@ -38,13 +39,16 @@ async function readDeployments(): Promise<ReadonlyMap<string, boolean>> {
     '{.metadata.namespace}/{.metadata.name} {.status.replicas} {.status.updatedReplicas} {.status.readyReplicas}';
   const lines = await adminShell(`kubectl get deployments -A -o jsonpath='{range .items[*]}${fields}{"\\n"}{end}'`);
   const rows = lines.split('\n').map((line) => line.split(' '));
-  const isWhole = (counts: string[]) => counts.filter((count) => Number(count) === podsPerDeployment).length === 3;
-  return new Map(rows.filter(([id]) => id!.includes('/app-')).map(([id, ...counts]) => [id!, isWhole(counts)]));
+  const areFull = (counts: string[]) => counts.filter((count) => Number(count) === podsPerDeployment).length === 3;
+  return new Map(rows.filter(([id]) => id!.includes('/app-')).map(([id, ...counts]) => [id!, areFull(counts)]));
 }
 
-async function stageCluster(opened: AsyncDisposableStack, { pods, nodes, folder }: StormOptions) {
-  if (existsSync(kubeconfig)) throw new Error(`the example's cluster is running; end it with ${exampleDir}/down`);
-  opened.defer(async () => void (await adminShell(`${settings}; stop doomed-kwok; ${exampleDir}/down`)));
+const isWhole = async () => (await readDeployments()).values().every(Boolean);
+
+export const endCluster = async () => void (await adminShell(`${exampleDir}/down`));
+export const isClusterUp = () => existsSync(kubeconfig);
+
+async function startCluster({ pods, nodes }: StormOptions): Promise<void> {
   await adminShell(`${exampleDir}/build helm; NODE_GRACE_S=${nodeGraceS} ${exampleDir}/up
     ${settings}; stop load; ${startDoomedKwok}
     kubectl delete namespace orders shop; kubectl delete nodes -l type=fake`);
@@ -52,18 +56,27 @@ async function stageCluster(opened: AsyncDisposableStack, { pods, nodes, folder 
   await adminShell('kubectl create -f -', JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   for (let left = pods; left > 0; left -= podsPerNamespace)
     await startSimulatedApps(await TestNamespace.create(), Math.min(left, podsPerNamespace));
+}
 
-  const { pid, ...agent } = await installAgent(opened, folder);
+/** Storms share the cluster, which takes minutes to fill. Each gets a new agent, once the last one's faults have passed. */
+async function stageCluster(opened: AsyncDisposableStack, options: StormOptions) {
+  if (!isClusterUp()) await startCluster(options);
+  const nodes = (await adminShell('kubectl get nodes -l type=fake -o name')).split('\n').length;
+  if (nodes !== options.nodes || (await readDeployments()).size * podsPerDeployment !== options.pods)
+    throw new Error(`another cluster is running; end it with ${exampleDir}/down`);
+  await until('every Deployment is ready', 900_000, isWhole, undefined, 5_000);
+  const { pid, ...agent } = await installAgent(opened, options.folder);
   const manager = Number(readFileSync(`${exampleDir}/.run/pids/kube-controller-manager`, 'utf8'));
   return {
     ...agent,
     processes: async () => ({ agent: await pid(), 'kube-controller-manager': manager }),
-    isRepaired: async () => (await readDeployments()).values().every(Boolean),
+    isRepaired: isWhole,
   };
 }
 
 /** A tenth of the nodes fall silent. Kubernetes marks them as lost, and evicts their pods five minutes later. */
 export async function stageLostNodes(opened: AsyncDisposableStack, options: StormOptions): Promise<Stage> {
+  opened.defer(async () => void (await adminShell(`${settings}; ! runs kwok || ${startDoomedKwok}`)));
   const cluster = await stageCluster(opened, options);
   const lost = [...Array(options.nodes).keys()].filter(isDoomed).map(nameOfNode);
   const fields = '{.spec.nodeName} {.metadata.namespace}/{.metadata.labels.app}';
@@ -80,21 +93,25 @@ export async function stageLostNodes(opened: AsyncDisposableStack, options: Stor
   };
 }
 
+async function setImages(ids: readonly string[], tag: string): Promise<void> {
+  for (const [namespace, own] of Map.groupBy(ids, (id) => id.split('/')[0])) {
+    const names = own.map((id) => id.split('/')[1]).join(' ');
+    await adminShell(`kubectl -n ${namespace} set image deployments ${names} app=docker.io/homeostat/example:${tag}`);
+  }
+}
+
 /** Every fifth Deployment gets an image that cannot be pulled. */
 export async function stageBadRelease(opened: AsyncDisposableStack, options: StormOptions): Promise<Stage> {
+  const released: string[] = [];
+  // It is deferred first, so that the agent is gone before the images go back.
+  opened.defer(() => setImages(released, '1'));
   const cluster = await stageCluster(opened, options);
   const all = [...(await readDeployments()).keys()];
-  const released = all.filter((id) => Number(id.split('-').at(-1)) % 5 === 0);
-  const commands = Map.groupBy(released, (id) => id.split('/')[0])
-    .entries()
-    .map(([namespace, ids]) => {
-      const names = ids.map((id) => id.split('/')[1]).join(' ');
-      return `kubectl -n ${namespace} set image deployments ${names} app=docker.io/homeostat/example:missing`;
-    });
+  released.push(...all.filter((id) => Number(id.split('-').at(-1)) % 5 === 0));
   return {
     ...cluster,
     description: `${released.length} of ${all.length} Deployments get a bad image, among ${options.pods} pods`,
     struck: new Set(released),
-    strike: async () => void (await adminShell([...commands].join('\n'))),
+    strike: () => setImages(released, 'missing'),
   };
 }

@@ -3,15 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { stageCrashes } from './docker.ts';
-import { stageBadRelease, stageLostNodes } from './kubernetes.ts';
+import { endCluster, isClusterUp, stageBadRelease, stageLostNodes } from './kubernetes.ts';
 import { dockerGoals, type Goal, isPage, kubernetesGoals, type StormResult } from './score.ts';
 import type { Stage, StormOptions } from './stage.ts';
 import { type Watched, watch } from './watch.ts';
 
+/** In the order in which they run. Lost nodes come last, because they come back without their pods. */
 const storms = {
-  'lost-nodes': { stage: stageLostNodes, goalsOf: kubernetesGoals },
-  'bad-release': { stage: stageBadRelease, goalsOf: kubernetesGoals },
   crashes: { stage: stageCrashes, goalsOf: dockerGoals },
+  'bad-release': { stage: stageBadRelease, goalsOf: kubernetesGoals },
+  'lost-nodes': { stage: stageLostNodes, goalsOf: kubernetesGoals },
 };
 const defaults = { pods: 5_000, nodes: 100, containers: 200, calm: 90, watch: 480 };
 /** Asking a large cluster for its state costs CPU time of its own. */
@@ -70,12 +71,17 @@ function reportOf(result: StormResult, goals: readonly Goal[]): string {
 
 /**
  * `npm run -s bench -- live-storms [--pods N] [--nodes N] [--containers N] [--calm SECONDS] [--watch SECONDS]
- * [STORM...]`: storms on a real Kubernetes and a real Docker Engine, against the built agent. Returns 1 if a goal is
- * missed.
+ * [--keep] [STORM...]`: storms on a real Kubernetes and a real Docker Engine, against the built agent. Returns 1 if a goal is
+ * missed. `--keep` leaves the Kubernetes cluster running for the next call.
  */
 export async function runLiveStorms(args: readonly string[]): Promise<number> {
   const options = Object.fromEntries(Object.keys(defaults).map((name) => [name, { type: 'string' } as const]));
-  const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
+  const parsed = parseArgs({
+    args: [...args],
+    options: { ...options, keep: { type: 'boolean' } },
+    allowPositionals: true,
+  });
+  const [{ keep, ...values }, positionals] = [parsed.values, parsed.positionals];
   const sizes = {
     ...defaults,
     ...Object.fromEntries(Object.entries(values).map(([name, text]) => [name, Number(text)])),
@@ -88,6 +94,8 @@ export async function runLiveStorms(args: readonly string[]): Promise<number> {
     return 2;
   }
   const root = mkdtempSync(join(tmpdir(), 'live-storms-'));
+  await using shared = new AsyncDisposableStack();
+  if (!keep && !isClusterUp()) shared.defer(async () => void (isClusterUp() && (await endCluster())));
   let exitCode = 0;
   for (const [name, { stage, goalsOf }] of Object.entries(storms)) {
     if (positionals.length > 0 && !positionals.includes(name)) continue;
