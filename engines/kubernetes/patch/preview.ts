@@ -17,6 +17,7 @@ import { ActionRefusedError } from '../action-call.ts';
 import { kubeCollections } from '../collections.ts';
 import { DiagnosisGraph } from '../conditions/graph.ts';
 import { idOfObjectRef } from '../conditions/workloads.ts';
+import { kubeWorkloadKinds } from '../history/change-traits.ts';
 import type { KubeFieldDifference } from '../history/diff.ts';
 import { fieldsToRestore } from '../history/restore.ts';
 import { entityOfKubeObject } from '../history/undo-scope.ts';
@@ -25,6 +26,7 @@ import { readOwnNamespace } from '../own-namespace.ts';
 import { ownerKindLabels, reconcilingOwnerOf } from '../owners.ts';
 import type { PullRequestTracker } from '../pull-requests.ts';
 import { collectionsNamed } from '../reading/read-objects.ts';
+import { snapshotOfNamespace } from '../rehearsal/changed-snapshot.ts';
 import { rehearseKubeObject } from '../rehearsal/rehearse.ts';
 import { sourceOfChange } from '../sources/deployer.ts';
 import { stateAfterRevert } from '../state/after-revert.ts';
@@ -100,6 +102,13 @@ function canBeShown(difference: KubeFieldDifference): boolean {
   return isShort && isDeepStrictEqual(fromPatchedField(field).at, difference.at);
 }
 
+/**
+ * A new graph, because the cluster may have changed during the dry run. A workload is rehearsed in its namespace, as its
+ * rollback is, since a bad release asks this for each of many. Other objects may matter to callers anywhere.
+ */
+const graphToRehearse = ({ snapshot }: DiagnosisGraph, { kind, namespace }: PatchedObject['ref']) =>
+  new DiagnosisGraph(kubeWorkloadKinds.includes(kind) ? snapshotOfNamespace(snapshot, namespace) : snapshot);
+
 function describe(graph: DiagnosisGraph, patched: PatchedObject & { before: KubernetesObject }): AcceptedPatchPreview {
   const { ref, before, after, differences, wider = [] } = patched;
   const owner = reconcilingOwnerOf(before);
@@ -127,7 +136,6 @@ function describe(graph: DiagnosisGraph, patched: PatchedObject & { before: Kube
       owner: owner && `${ownerKindLabels[owner.kind]} ${owner.name}`,
       demands: demandsOfPatch(patched),
     },
-    // The cluster may have changed during the dry run.
-    rehearsal: rehearseKubeObject(new DiagnosisGraph(graph.snapshot), ref, after),
+    rehearsal: rehearseKubeObject(graphToRehearse(graph, ref), ref, after),
   };
 }
