@@ -130,13 +130,15 @@ export class KubeListWatch<T extends KubernetesObject> {
   }
 
   #put(id: string, whole: T | null): void {
-    const after = whole && this.#options.transform(whole);
     const before = this.#objects.get(id) ?? null;
+    // A new list mostly repeats the cache. Keeping those objects also keeps all that was derived from them.
+    if (before?.metadata.resourceVersion === whole?.metadata.resourceVersion && Boolean(before) === Boolean(whole))
+      return;
+    const after = whole && this.#options.transform(whole);
     if (after === null) this.#objects.delete(id);
     else this.#objects.set(id, after);
-    const hasChanged = before?.metadata.resourceVersion !== after?.metadata.resourceVersion;
-    if (hasChanged) this.#options.onWhole?.({ before, after: whole }, this.#lastSyncAtMs === null);
-    if (hasChanged && this.#lastSyncAtMs !== null) this.#options.onChange({ before, after });
+    this.#options.onWhole?.({ before, after: whole }, this.#lastSyncAtMs === null);
+    if (this.#lastSyncAtMs !== null) this.#options.onChange({ before, after });
   }
 
   async #follow(): Promise<void> {
