@@ -18,17 +18,17 @@ export function locateFields(root: unknown, pattern: string): LocatedField[] {
   let found: LocatedField[] = [{ path: '', pointer: '', value: root, parent: {} }];
   for (const step of pattern.split('.')) {
     const keys = step.split('|');
-    found = found.flatMap(expandListField).flatMap(({ path, pointer, value: parent }) => {
-      if (!isPlainMap(parent)) return [];
-      return keys
-        .filter((key) => parent[key] !== undefined && parent[key] !== null)
-        .map((key) => ({
-          path: path ? `${path}.${key}` : key,
-          pointer: `${pointer}/${key}`,
-          value: parent[key],
-          parent,
-        }));
-    });
+    const next: LocatedField[] = [];
+    for (const one of found)
+      for (const { path, pointer, value: parent } of expandListField(one)) {
+        if (!isPlainMap(parent)) continue;
+        for (const key of keys) {
+          const value = parent[key];
+          if (value === undefined || value === null) continue;
+          next.push({ path: path ? `${path}.${key}` : key, pointer: `${pointer}/${key}`, value, parent });
+        }
+      }
+    found = next;
     if (found.length === 0) break;
   }
   return found;
