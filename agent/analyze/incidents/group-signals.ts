@@ -119,6 +119,7 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
   const { entity } = signal;
   if (signal.kind === 'data-stale' && entity.kind === 'instance') return widestStaleScope(entity, all, topology);
   if (entity.kind === 'node') return anchorOfNodeFault(entity, all, topology);
+  if (signal.kind === 'members-missing') return anchorOfShortfall(entity, all, topology);
   if (entity.kind !== 'instance') return entity;
   const instance = topology.instances.get(entity.id);
   if (instance === undefined) return entity;
@@ -143,6 +144,17 @@ function rootOf(signal: Signal, all: readonly Signal[], topology: Topology): Ent
   const isShared =
     areAllInstancesAffected(node.id, signal, all, topology) || isSlowWithNeighbours(node.id, signal, all, topology);
   return isShared ? inZone() : entity;
+}
+
+/** An engine evicts the instances of a lost node before it replaces them. If no others are missing, that is the node's fault. */
+function anchorOfShortfall(workload: EntityRef, all: readonly Signal[], topology: Topology): EntityRef {
+  const members = topology.instancesOfWorkload.get(workload.id) ?? [];
+  const nodes = members
+    .filter(({ state }) => state === 'terminating' || state === 'evicted')
+    .map(({ nodeId }): EntityRef => ({ kind: 'node', id: nodeId ?? '' }));
+  const isDown = (node: EntityRef) => signalsAbout(all, node).some(({ kind }) => kind === 'node-down');
+  const areAllListed = members.length >= (topology.workloads.get(workload.id)?.desired ?? 0);
+  return nodes[0] && areAllListed && nodes.every(isDown) ? anchorOfNodeFault(nodes[0], all, topology) : workload;
 }
 
 /** Whether the signal is about the load of one of several instances on a node that are slower than their peers. */

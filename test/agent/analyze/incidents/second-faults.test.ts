@@ -73,6 +73,15 @@ test.each([
 });
 
 test.each([
+  ['was evicted from the lost node', 1, { state: 'terminating', nodeId: host.id }],
+  ['is leaving another node', 2, { state: 'terminating', nodeId: 'other' }],
+  ['is gone', 2, { workloadId: 'another', nodeId: host.id }],
+] as const)('a lost node and a workload whose missing instance %s make %i groups', (_, count, first) => {
+  const signals = [signal('node-down', host), signal('members-missing', { kind: 'workload', id: 'worker' })];
+  expect(groupSignals(signals, cluster(first).topology)).toHaveLength(count);
+});
+
+test.each([
   [6, 0.95, ['slow-node']],
   [4, 0.95, []],
   [6, 0.05, []],
