@@ -117,7 +117,10 @@ function repairStatusLines(knowledge: Knowledge, decision: Decision, nowMs: numb
   const [block] = remediationBlocksOfDecision(decision, nowMs);
   if (block?.code === 'GUARD_NOT_DUE' || (block === undefined && decision.plan.waits))
     return [templated(phrase('This repair will run by itself when it is due.'))];
-  if (block === undefined || !(isDecisionBlocked(decision) || decision.approval?.state === 'expired'))
+  // A limit that describes the moment has blocked the plan too, once it has lasted long enough to block the incident.
+  const isBlocked =
+    isDecisionBlocked(decision) || knowledge.incidents.get(decision.plan.incidentId)?.state === 'blocked';
+  if (block === undefined || !(isBlocked || decision.approval?.state === 'expired'))
     return [templated(phrase('Nothing yet. The agent is about to start this repair, or to ask for its approval.'))];
   const { rule, why, freedBy } = explainRemediationBlock(block, decision.id, decision.plan.incidentId);
   return [

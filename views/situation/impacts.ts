@@ -12,6 +12,7 @@ import {
 import { workloadImpacts } from '../../agent/knowledge/briefing/workload-impacts.ts';
 import { currentRehearsalOf } from '../../agent/knowledge/current-rehearsals.ts';
 import { dated } from '../../agent/knowledge/dated-figures.ts';
+import { openListedIncidents } from '../../agent/knowledge/incident-queries.ts';
 import { incidentStartMs } from '../../agent/knowledge/incident-start.ts';
 import { quorumImpactTitle } from '../../agent/knowledge/quorum-impact.ts';
 import { type EntityRef, entityKey, isSameEntity } from '../../model/entity.ts';
@@ -114,17 +115,24 @@ export function impactsOfIncident(sources: SituationSources, incident: Incident)
     .filter(({ kind, entity }) => kind !== 'slo-missed' || helps || signals.some((one) => explainsMissOf(entity, one)));
 }
 
-/** Tells an impact on an incident's own applications from one that is known to be elsewhere. */
+/** Tells an impact on an incident's own applications from one that is known to be elsewhere, or to have an unrelated incident. */
 export function inApplicationOf({ status, inventory, knowledge }: SituationSources, incident: Incident) {
   const applications = status?.applications ?? [];
   const work = applicationsOfIncident(applications, inventory, incident);
   const own = withoutWorkOfOthers(work, incident, knowledge.incidents.values());
   // The cluster's own workloads are in no application.
   const homeOf = (id: string) => applications.find(({ workloadIds }) => workloadIds.includes(id)) ?? namespaceOf(id);
-  const homes = new Set(workloadsOfIncident(inventory, incident).map(homeOf));
+  const ownIds = new Set(workloadsOfIncident(inventory, incident));
+  const homes = new Set([...ownIds].map(homeOf));
+  const otherIds = new Set(
+    openListedIncidents(knowledge)
+      .filter(({ id, waitsFor }) => id !== incident.id && id !== incident.stormId && waitsFor !== incident.id)
+      .flatMap(({ workloadIds = [] }) => workloadIds),
+  );
   return ({ entity, sliId }: SituationImpact): boolean => {
     if (sliId !== undefined) return own.some(({ slis }) => slis.some(({ id }) => id === sliId));
     const hurt = workloadsBehind(inventory, entity);
+    if (hurt.length > 0 && hurt.every((id) => otherIds.has(id) && !ownIds.has(id))) return false;
     return homes.size === 0 || hurt.length === 0 || hurt.some((id) => homes.has(homeOf(id)));
   };
 }

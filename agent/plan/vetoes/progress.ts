@@ -35,12 +35,12 @@ export const servesAlone = (fault: Fault, { workloadId }: Instance): boolean =>
 export const interruptsProgress: Veto = (candidate, situation) => {
   const unready = restartedOnSuspicion(candidate, situation).filter(({ ready }) => ready === false);
   const [why = null] = unready.flatMap(
-    (instance) => (situation.fault && progressOf(situation.fault, instance, candidate)) ?? [],
+    (instance) => (situation.fault && progressOf(situation.fault, instance, candidate, situation)) ?? [],
   );
   return why;
 };
 
-function progressOf(fault: Fault, instance: Instance, candidate: Candidate): Statement | null {
+function progressOf(fault: Fault, instance: Instance, candidate: Candidate, { incident }: Situation): Statement | null {
   const { id, nodeId } = instance;
   if (isStartingUp(fault.services, fault.agent.analysis.known, instance))
     return templated(phrase('{0} is still starting and uses CPU, and a restart would begin that again'), id);
@@ -50,6 +50,8 @@ function progressOf(fault: Fault, instance: Instance, candidate: Candidate): Sta
   // The check may know more than the counts do, which an approver can weigh.
   if (runsUnattended(candidate) && servesAlone(fault, instance))
     return templated(phrase('{0} fails its health check, but its work gets done'), id);
+  // A storm pages in any case, and its approver can look at the node.
+  if (incident.stormId !== undefined && !runsUnattended(candidate)) return null;
   return nodeId !== null && failsWithItsNode(fault, instance, check)
     ? templated(phrase('health checks of unrelated services failed together, which points at node {0}'), nodeId)
     : null;

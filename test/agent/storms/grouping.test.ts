@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderStatement } from '../../../model/messages/render-statement.ts';
 import { leadingBriefing, restOfSituation } from '../../../views/briefing.ts';
+import { inApplicationOf } from '../../../views/situation/impacts.ts';
 import { buildSituation } from '../../../views/situation/situation.ts';
 import { testCondition } from '../faulty-cluster.ts';
 import { testCluster } from '../guard/fixture.ts';
@@ -34,6 +35,15 @@ test('the overview counts the workloads of a storm in its briefing, and does not
   expect(situation.impacts).toHaveLength(12);
   expect(briefing.rows[0]!.lines.at(-1)!.text).toBe('12 workload(s): w0, w1, w10 and 9 more');
   expect(restOfSituation(situation, briefing).impacts).toEqual([]);
+});
+
+test('the briefing of an unrelated fault does not state the impact of a storm', () => {
+  const cluster = new StormCluster(16, observing).crash(range(8));
+  const { agent, nowMs } = cluster.run(20).set('w15-', { ready: false }).run(100);
+  const sources = { knowledge: agent.knowledge, inventory: agent.monitor.inventory, nowMs };
+  const unrelated = agent.knowledge.incidents.values().find(({ workloadIds }) => workloadIds?.includes('w15'))!;
+  const impacts = buildSituation(sources).impacts.filter(inApplicationOf(sources, unrelated));
+  expect(impacts.map(({ entity }) => entity.id)).toEqual(['w15']);
 });
 
 test.each([

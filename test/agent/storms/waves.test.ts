@@ -135,6 +135,24 @@ describe('a storm that needs a person', () => {
     expect(cluster.answer().run(6).actions).toHaveLength(3);
   });
 
+  test('is offered at once for services that hang together on one node, which none restarts unattended', () => {
+    const hanging = (policy: Record<string, unknown>) => {
+      const cluster = new StormCluster(16, policy).set('w', { nodeId: 'node-1' }).run(4);
+      for (const n of range(6)) cluster.set(`w${n}-`, { ready: false });
+      return cluster.untilAsked();
+    };
+    expect(hanging(asking).requests()).toHaveLength(1);
+    expect(hanging({}).actions).toEqual([]);
+  });
+
+  test('says on its page that a limit has stopped it', () => {
+    const cluster = new StormCluster(16, asking);
+    for (const n of range(6)) cluster.set(`w${n}-1`, { ready: false });
+    cluster.untilAsked();
+    for (const n of range(10, 6)) cluster.set(`w${n}-1`, { ready: false });
+    expect(cluster.run(4).answer().run(300).pages.join()).toContain('The agent may not run this repair');
+  });
+
   test('holds its page for a request that never settles, but for no more than 90 s', () => {
     const cluster = new StormCluster(16, asking).crash(range(8));
     const parts = () => [...cluster.agent.knowledge.decisions.values()].filter(({ approval }) => approval !== null);
