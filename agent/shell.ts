@@ -42,7 +42,7 @@ import type {
 } from './ports.ts';
 import { requestPatchPreview } from './preview-patch.ts';
 import { requestWrittenPreviews } from './preview-written.ts';
-import { busyLoopSource, StepLimiter, stepPauseMs } from './step-limiter.ts';
+import { busyLoopSource, restAfterStepMs, restMsMax, StepLimiter, stepPauseMs } from './step-limiter.ts';
 
 export interface AgentShellPorts {
   readonly clock: Clock;
@@ -134,6 +134,7 @@ class PortShell implements AgentShell {
   #cancelTick: () => void = () => {};
   #scheduledStep: { readonly isPaused: boolean; cancel(): void } | null = null;
   #steppedAtMs = 0;
+  #restsUntilMs = 0;
   #running = false;
   #tickedAtMs = 0;
   #nextTickAtMs = 0;
@@ -226,7 +227,8 @@ class PortShell implements AgentShell {
     const nowMs = this.#ports.clock.nowMs();
     if (!this.#limiter.admit(nowMs)) return;
     const pauseMs = isUrgent ? 0 : stepPauseMs(this.agent.monitor.observedInventory?.instances.length ?? 0);
-    const waitMs = Math.max(0, pauseMs - Math.abs(nowMs - this.#steppedAtMs));
+    const restMs = isUrgent ? 0 : Math.min(restMsMax, this.#restsUntilMs - nowMs);
+    const waitMs = Math.max(0, restMs, pauseMs - Math.abs(nowMs - this.#steppedAtMs));
     // The next tick takes the inputs along.
     if (waitMs > 0 && nowMs + waitMs >= this.#nextTickAtMs) return;
     this.#scheduledStep?.cancel();
@@ -272,7 +274,7 @@ class PortShell implements AgentShell {
     if (!this.agent.options.shadows && this.agent.guard.mode !== 'observe')
       cleanUpAfterActions(this.#actionPorts(), this.agent.knowledge, this.#options.onProblem);
     if (!this.#running) return;
-    this.#nextTickAtMs = nowMs + tickMs * (tickMultiplier?.() ?? 1);
+    this.#nextTickAtMs = Math.max(nowMs + tickMs * (tickMultiplier?.() ?? 1), this.#restsUntilMs);
     this.#cancelTick = timer.setAt(this.#nextTickAtMs, () => this.#tick());
   }
 
@@ -302,7 +304,9 @@ class PortShell implements AgentShell {
     for (const input of inputs) if (input.type === 'intent-kept') this.#inFlight.delete(input.action.id);
     for (const request of requests) this.#perform(request);
     this.#outbox?.flush(nowMs);
-    this.#limiter.stepEnded(this.#ports.clock.nowMs());
+    const endedAtMs = this.#ports.clock.nowMs();
+    this.#limiter.stepEnded(endedAtMs);
+    this.#restsUntilMs = endedAtMs + restAfterStepMs(endedAtMs - nowMs);
   }
 
   #publish(rows: readonly JournalRow[]): void {

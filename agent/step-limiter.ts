@@ -17,6 +17,15 @@ const idleMsMin = 10;
 export const stepPauseMs = (instanceCount: number): number =>
   Math.min(secondMs, Math.max(0, Math.floor((instanceCount - 500) / 4)));
 
+const longStepMs = 200;
+export const restMsMax = secondMs;
+
+/**
+ * The time that a long step leaves free after it. A request needs several turns of the event loop, and would time out if each
+ * of them had to wait for another step.
+ */
+export const restAfterStepMs = (tookMs: number): number => (tookMs < longStepMs ? 0 : Math.min(restMsMax, tookMs / 2));
+
 /** Breaks a busy loop, in which every step of the control loop triggers another one at once. */
 export class StepLimiter {
   readonly #report: (problem: string) => void;
