@@ -4,6 +4,7 @@ import type { Approval } from '../../model/plans/approval.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
 import { expireApproval, supersedeApproval, withdrawApproval } from '../guard/approvals.ts';
+import { raisedPages } from '../guard/escalation.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import { endingOf } from '../knowledge/attempts.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
@@ -43,7 +44,7 @@ export function advanceStormRequests(scope: Scope, log: StepLog, storm: StormInc
   const open = requests.find(({ approval }) => approval?.state === 'requested');
   const held = new Set(open?.plan.parts?.map(({ decisionId }) => decisionId));
   const askedAtMs = asking.filter(({ id }) => !held.has(id)).map(({ approval }) => approval.requestedAtMs);
-  if (askedAtMs.length === 0 || (open?.approval && !mayBeReplaced(open.approval, nowMs))) return null;
+  if (askedAtMs.length === 0 || (open?.approval && !mayBeReplaced(knowledge, open.approval, nowMs))) return null;
   const isSettled = Math.abs(nowMs - Math.max(...askedAtMs)) >= quietMs;
   if (!isSettled && Math.abs(nowMs - Math.min(...askedAtMs)) < gatherMsMax) return null;
   const decisionId = `D-${knowledge.lastDecisionNumber + 1}` as const;
@@ -53,8 +54,11 @@ export function advanceStormRequests(scope: Scope, log: StepLog, storm: StormInc
   return knowledge.decisions.get(decisionId)!;
 }
 
-const mayBeReplaced = ({ answers, requestedAtMs }: Approval, nowMs: number): boolean =>
-  answers.length === 0 && Math.abs(nowMs - requestedAtMs) >= readingMs;
+/** The approver may first learn of a request from a page that follows it. */
+function mayBeReplaced(knowledge: Knowledge, { incidentId, answers, requestedAtMs }: Approval, nowMs: number): boolean {
+  const shownAtMs = [requestedAtMs, ...raisedPages(knowledge, incidentId).map(({ atMs }) => atMs)];
+  return answers.length === 0 && shownAtMs.every((atMs) => Math.abs(nowMs - atMs) >= readingMs);
+}
 
 function followRequest(scope: Scope, { plan, approval, outcome }: Decision, nowMs: number): (Approval | Outcome)[] {
   const isOpen = approval?.state === 'requested';

@@ -188,6 +188,14 @@ describe('a storm that needs a person', () => {
     expect(cluster.answer().run(100).actions).toHaveLength(7);
   });
 
+  test('keeps a request for a minute after each page that names it', () => {
+    const escalation = [{ to: 'oncall' }, { to: 'oncall', after: '50s' }];
+    const cluster = new StormCluster(16, { ...asking, escalation }).crash(range(6)).untilAsked();
+    const sizesAfter = (seconds: number) => cluster.run(seconds).requests()[0]!.does.length;
+    expect(cluster.crash([10]).run(120, () => cluster.pageCount === 2).pageCount).toBe(2);
+    expect([sizesAfter(50), sizesAfter(14)]).toEqual([6, 7]);
+  });
+
   test('takes no approval with another hash, or from somebody who may not approve', () => {
     const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
     const request = cluster.requests()[0]!;
