@@ -1,3 +1,4 @@
+import { workloadOfPod } from '../../model/cluster/entity-names.ts';
 import { memoizeWeak } from '../../model/collections/memoize.ts';
 import { hasSameItems } from '../../model/collections/same-data.ts';
 import { entityKey } from '../../model/entity.ts';
@@ -297,14 +298,6 @@ export function workloadOfContainer(labels: PrometheusLabels, id: string): strin
     )?.[1];
   const [project, service] = [composed('project'), composed('service')];
   return project && service ? `${project}-${service}` : id;
-}
-
-/**
- * Guesses the workload of a pod whose controller is unknown: `shop/cart` for `shop/cart-7d9f8c6b5-x2x4z` or
- * `shop/cart-0`.
- */
-export function workloadOfPod(id: string): string {
-  return id.replace(/(-[a-z0-9]{6,10})?-[a-z0-9]{5}$|-\d+$/, '');
 }
 
 /** The workload that was last built from a list of instances, by the first of them. */

@@ -1,4 +1,4 @@
-import type { EntityNameIndex } from '../cluster/entity-names.ts';
+import { type EntityNameIndex, workloadOfPod } from '../cluster/entity-names.ts';
 import type { EntityKind, EntityRef } from '../entity.ts';
 import { isPersonalSetting } from '../secrets/personal-fields.ts';
 
@@ -118,7 +118,15 @@ function labelledSubject(labels: AlertLabels, names: EntityNameIndex): AlertSubj
     if (!pod.isKnown && labels.instance !== undefined && isKubeState(labels)) return null;
   }
   const foreign = objects.find((one) => one.isKnown && pod.isKnown && isOutside(pod.entity, one.entity, names));
-  return foreign ?? best(named.filter((one) => one === pod || objects.includes(one)));
+  return (
+    foreign ?? workloadOfUnknownPod(pod, names) ?? best(named.filter((one) => one === pod || objects.includes(one)))
+  );
+}
+
+/** An alert can begin to fire after its pod has been replaced. It then shows a fault of the pod's workload. */
+function workloadOfUnknownPod({ entity, label, isKnown }: AlertSubject, names: EntityNameIndex): AlertSubject | null {
+  const workload = isKnown ? null : names.find('workload', workloadOfPod(entity.id));
+  return workload && { entity: workload, label, isKnown: true };
 }
 
 const best = (subjects: readonly AlertSubject[]): AlertSubject | null =>

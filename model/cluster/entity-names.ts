@@ -16,6 +16,14 @@ export interface EntityNameIndex {
   mounting(volume: string, namespace: string | undefined): EntityRef | null;
 }
 
+/**
+ * Guesses the workload of a pod whose controller is unknown: `shop/cart` for `shop/cart-7d9f8c6b5-x2x4z` or
+ * `shop/cart-0`.
+ */
+export function workloadOfPod(id: string): string {
+  return id.replace(/(-[a-z0-9]{6,10})?-[a-z0-9]{5}$|-\d+$/, '');
+}
+
 const namespaceOf = (id: string): string | undefined => id.split('/').at(-2);
 
 export function indexEntityNames(part: InventoryPart, identities: readonly EntityIdentity[]): EntityNameIndex {

@@ -42,6 +42,8 @@ test.each<[string, AlertLabels, string | null]>([
     { namespace: 'shop', pod: 'cart-x', deployment: 'cart', node: 'n1' },
     'instance/shop/cart-1',
   ],
+  ['a replaced pod', { namespace: 'shop', pod: 'cart-7d9f8c6b5-x2x4z', node: 'n1' }, 'workload/shop/cart'],
+  ['a replaced pod of no known workload', { namespace: 'staging', pod: 'cart-1' }, 'instance/staging/cart-1'],
   ['an exported pod', { ...ksm, exported_namespace: 'shop', exported_pod: 'db-0' }, 'instance/shop/db-1'],
   ['an exported namespace', { ...ksm, exported_namespace: 'shop', deployment: 'cart' }, 'workload/shop/cart'],
   ['an exported node', { ...ksm, node: 'n1', exported_node: 'n2' }, 'node/n2'],

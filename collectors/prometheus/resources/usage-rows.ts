@@ -1,5 +1,6 @@
 import { matchesAnyLabel, type Profile } from '../../../config/profile.ts';
 import type { ProfileResource, ResourceTerm } from '../../../config/profile-resources.ts';
+import { workloadOfPod } from '../../../model/cluster/entity-names.ts';
 import { flatMap } from '../../../model/collections/flat-map.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import type { EntityRef } from '../../../model/entity.ts';
@@ -14,7 +15,7 @@ import {
   type SeriesEntityLookups,
   scrapeTargetEntityOf,
 } from '../series-entities.ts';
-import { workloadOfContainer, workloadOfPod } from '../snapshot.ts';
+import { workloadOfContainer } from '../snapshot.ts';
 import type { DeclaredResource } from './declared-resource.ts';
 
 /** One series over a number of steps; NaN where it has no sample. Instant values use one array for both. */
