@@ -21,7 +21,7 @@ import { isWorkHarmed, readSliOfSignal, slisBeside } from '../slis/bad-work.ts';
 import { rateSliOf } from '../slis/rate-slis.ts';
 import { readSli, workStepsOf } from '../slis/read-sli.ts';
 import type { TrackedIncident } from './incident-registry.ts';
-import { workloadsOf } from './lost-work.ts';
+import { mayExplainWork, workloadsOf } from './lost-work.ts';
 import { onsetMsOf } from './timing.ts';
 
 /**
@@ -80,7 +80,7 @@ function badWorkSinceMs(scope: ServiceScope, faults: readonly Signal[]): number 
   const bad = slisJudging(scope, workloadsOf(scope, faults))
     .filter((sli) => !isPushedSli(sli))
     .map((sli) => readSli(scope, sli, { onsetMs: onsetMsOf(faults) }))
-    .filter((reading) => isWorkHarmed(scope, reading));
+    .filter((reading) => isWorkHarmed(scope, reading) && mayExplainWork(scope, faults, reading));
   return onsetMsOf(bad);
 }
 

@@ -6,7 +6,7 @@ import { failingLastsMs } from '../services/symptoms.ts';
 import { slisServedBy } from '../slis/application-state.ts';
 import { hasLossLasted, isMostWorkLost, isWorkLost, slisInReach } from '../slis/bad-work.ts';
 import { readSli, type SliReading } from '../slis/read-sli.ts';
-import { onsetMsOf, sameFaultMs } from './timing.ts';
+import { causeLateMs, onsetMsOf, sameFaultMs } from './timing.ts';
 
 /** The workloads that these signals are about, including those whose faults a condition explains. */
 export const workloadsOf = ({ topology }: ServiceScope, signals: readonly Signal[]): string[] => [
@@ -16,6 +16,14 @@ export const workloadsOf = ({ topology }: ServiceScope, signals: readonly Signal
       .flatMap((entity) => servicesBehind(topology, entity)),
   ),
 ];
+
+/** Alerts that have fired since before the agent began, with nothing else to show a fault, do not explain work that goes bad later. */
+export function mayExplainWork({ monitor }: ServiceScope, faults: readonly Signal[], { sinceMs }: SliReading): boolean {
+  const beganAtMs = monitor.beganAtMs ?? -Infinity;
+  return (
+    sinceMs < beganAtMs + causeLateMs || faults.some((fault) => fault.kind !== 'alert' || fault.sinceMs >= beganAtMs)
+  );
+}
 
 /**
  * The SLIs whose work is lost through an incident: in its applications, those that it serves, and those that went bad
@@ -46,7 +54,7 @@ export function workLostThrough(scope: ServiceScope, signals: readonly Signal[])
     .filter((sli) => !isPushedSli(sli))
     .map((sli) => readSli(scope, sli, { onsetMs }))
     .map((reading) => (hasStoppedWith(reading) ? ({ ...reading, state: 'bad', reason: 'stalled' } as const) : reading))
-    .filter(isWorkLost)
+    .filter((reading) => isWorkLost(reading) && mayExplainWork(scope, faults, reading))
     .filter(({ sli, sinceMs }) => served.includes(sli) || Math.abs(sinceMs - onsetMs) <= sameFaultMs);
 }
 

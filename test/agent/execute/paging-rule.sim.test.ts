@@ -168,3 +168,22 @@ test('two faults of one application each have their own impact in the title', ()
   const impacts = [...incidents.values()].map(({ impactTitle }) => impactTitle && renderStatement(impactTitle));
   expect(impacts).toEqual(['Jobs stall at worker', expect.stringMatching(/^Requests fail at/)]);
 });
+
+test('a warning that has fired since before the agent began does not page for work that goes bad much later', () => {
+  const night = new Night({ policy: presetPolicy('observe@2') }, 0);
+  const labels = { alertname: 'TargetDown', workload: 'redis', severity: 'warning' };
+  const alert = {
+    fingerprint: 'a',
+    runbookUrl: null,
+    query: null,
+    labels,
+    summary: '',
+    endedAtMs: null,
+    silencedBy: [],
+  };
+  const alerts = [{ ...alert, startedAtMs: nowOf(night) - 60_000 }];
+  night.forge = (source, observedAtMs) =>
+    source === 'prometheus' ? [{ kind: 'alerts', source, observedAtMs, alerts, silences: [], areSymptoms: true }] : [];
+  night.run(600).stack.deploy('api', 'failing');
+  expect(wakingPagesWithin(night, 240)).toHaveLength(1);
+});
