@@ -1,5 +1,6 @@
 import type { RecordedChange } from '../../../model/changes/recorded-change.ts';
 import { dataRiskOfUndo, whyNotPermitted } from '../../../model/changes/undo-bounds.ts';
+import type { Incident } from '../../../model/incident.ts';
 import type { TrustLevel } from '../../../model/telemetry/trust.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
 import { workloadRef } from '../../analyze/services/service-graph.ts';
@@ -15,7 +16,11 @@ import { undoPlanParts, undoPlaybook } from '../undo/undo-plan.ts';
 export const mayUndo = ({ guard }: AgentStateForPlanner, change: RecordedChange): boolean =>
   whyNotPermitted(change, guard.policy.limits) === null;
 
-/** One plan that undoes all blamed changes. None if the likeliest cannot be undone. */
+/** In a storm, another failing workload has its own fault and undo, so that the undos run in waves. A deploy stays whole. */
+const isLeftToOtherFault = ({ entity, deploy }: RecordedChange, { stormId }: Incident): boolean =>
+  stormId !== undefined && entity.kind === 'workload' && deploy === undefined;
+
+/** One plan that undoes the blamed changes. None if the likeliest cannot be undone. */
 export function undoOfBlamedChanges(situation: Situation): Offer[] {
   const {
     agent,
@@ -26,9 +31,9 @@ export function undoOfBlamedChanges(situation: Situation): Offer[] {
     nowMs,
   } = situation;
   // The upgrade of a data store is undone only if it is the likeliest itself, so that the other parts need not wait for an approver.
-  const changes = blamedChanges.filter(
-    (change, index) => mayUndo(agent, change) && (index === 0 || dataRiskOfUndo(change, inventory.workloads) === null),
-  );
+  const goesAlong = (change: RecordedChange) =>
+    dataRiskOfUndo(change, inventory.workloads) === null && !isLeftToOtherFault(change, incident);
+  const changes = blamedChanges.filter((change, index) => mayUndo(agent, change) && (index === 0 || goesAlong(change)));
   if (changes.length === 0 || changes[0] !== blamedChanges[0]) return [];
   const parts = undoPlanParts(changes);
   const [cause] = diagnosis.causes;

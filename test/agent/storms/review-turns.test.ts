@@ -14,12 +14,15 @@ test.each([
   expect(reviews).toBe(expected);
 });
 
-test('the faults of a storm that one undo covers get no plan of their own', () => {
+test.each([
+  ['one deploy is undone whole, by the plan of one fault', { deploy: { name: 'shop' } }, [8]],
+  ['the same edit of many workloads is undone by a plan for each', {}, range(8).map(() => 1)],
+])('in a storm, %s', (_, more, sizes) => {
   const actions = ['instance.restart', 'change.revert'] as const;
   const owns = ['cluster', 'instance', 'workload', 'node'] as const;
   const integrations = [{ name: 'engine', trust: 'engine', owns, actions }] as const;
   const cluster = new StormCluster(16, { extends: 'ask@2' }, { integrations });
-  const recordedChanges = range(8).map((n) => recordedChange(`w${n}`, { atMs: cluster.nowMs }));
+  const recordedChanges = range(8).map((n) => recordedChange(`w${n}`, { atMs: cluster.nowMs, ...more }));
   cluster.more = { ...cluster.more, recordedChanges };
   for (const { entity } of recordedChanges)
     cluster.observe({
@@ -35,5 +38,6 @@ test('the faults of a storm that one undo covers get no plan of their own', () =
   const asking = [...cluster.agent.knowledge.decisions.values()].filter(
     ({ approval, plan }) => approval?.state === 'requested' && plan.parts === undefined,
   );
-  expect(asking.map(({ plan }) => plan.undoes?.length)).toEqual([8]);
+  expect(asking.map(({ plan }) => plan.undoes?.length)).toEqual(sizes);
+  expect(cluster.requests()).toHaveLength(1);
 });
