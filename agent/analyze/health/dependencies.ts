@@ -1,5 +1,6 @@
 import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import type { RankedCause } from '../../../model/incident.ts';
+import { isInstanceReady } from '../../../model/inventory.ts';
 import type { Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { Knowledge } from '../../knowledge/knowledge-types.ts';
@@ -67,6 +68,17 @@ const mayBeIdle = ({ explanation }: Signal): boolean =>
   typeof explanation.values.due !== 'string' &&
   explanation.values.due.code === 'past-finished';
 
+/** A replica that has never started, as in a stuck rollout, takes nothing from callers while most of the others go on serving. */
+function waitsBesideServing({ kind, entity, sinceMs }: Signal, topology: Topology): boolean {
+  if (kind !== 'pending') return false;
+  return servicesBehind(topology, entity).some((id) => {
+    const serving = replicasOf(topology, [{ id }]).filter(
+      (replica) => isInstanceReady(replica) && (replica.startedAtMs ?? Infinity) <= sinceMs,
+    );
+    return 2 * serving.length > (topology.workloads.get(id)?.desired ?? Infinity);
+  });
+}
+
 export interface DependencyOutage {
   readonly why: Statement;
   /** When all dependencies were known to be back; infinity while one is still down. */
@@ -89,7 +101,8 @@ export function dependencyOutageSince(
       isOutage(signal) &&
       !mayBeIdle(signal) &&
       signal.trust !== 'pushed' &&
-      (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs,
+      (signal.clearedAtMs ?? signal.sinceMs) >= sinceMs &&
+      !waitsBesideServing(signal, scope.topology),
   );
   const measure = (service: string) =>
     unreachedUntilMs(scope, service, sinceMs) === null ? null : statement('exporter-unanswered', { service });
