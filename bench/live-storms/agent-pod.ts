@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { homeostatIn } from '../../test/e2e/fixture/approving-owner.ts';
 import { adminShell, exampleDir, kubeconfig } from '../../test/e2e/kubernetes/cluster.ts';
 import { initArguments } from '../faults/engines.ts';
-import { incidentsPath, type Stage } from './stage.ts';
+import { incidentsPath, type Stage, type StormOptions } from './stage.ts';
 
 const ctr = `ctr -a ${exampleDir}/.run/containerd.sock -n k8s.io`;
 const kubectl = 'kubectl -n homeostat';
@@ -21,9 +21,9 @@ async function importImage(folder: string): Promise<string> {
   return adminShell(`${ctr} images ls -q | grep /homeostat:`);
 }
 
-export async function installAgent(opened: AsyncDisposableStack, folder: string) {
+export async function installAgent(opened: AsyncDisposableStack, { folder, policy }: StormOptions) {
   const image = await importImage(folder);
-  const said = await homeostatIn(folder, ...initArguments(['--kubeconfig', kubeconfig], null, '.', 'autonomous'));
+  const said = await homeostatIn(folder, ...initArguments(['--kubeconfig', kubeconfig], null, '.', policy));
   writeFileSync(join(folder, 'init.txt'), said);
   const values = {
     image,
@@ -55,6 +55,8 @@ export async function installAgent(opened: AsyncDisposableStack, folder: string)
       pid = found && Number(found[1]);
       return pid;
     },
+    approve: (planHash) =>
+      adminShell(`${kubectl} exec deploy/homeostat -c agent -- homeostat approve --plan ${planHash}`),
     restarts: async () => Number(await status('restartCount')) + Number((await podUid()) !== firstUid),
     messages: async () =>
       (await adminShell(`${kubectl} logs deploy/homeostat -c receiver`))

@@ -18,7 +18,10 @@ const replicas = 2;
 const server = "trap 'echo panic: lost its state; exit 2' USR1; httpd -f -p 8080 -h / & wait";
 
 /** A quarter of the containers crash, each in another service. No restart policy brings them back. */
-export async function stageCrashes(opened: AsyncDisposableStack, { containers, folder }: StormOptions): Promise<Stage> {
+export async function stageCrashes(
+  opened: AsyncDisposableStack,
+  { containers, folder, policy }: StormOptions,
+): Promise<Stage> {
   const project = `storm${randomBytes(3).toString('hex')}`;
   const names = Array.from({ length: Math.ceil(containers / replicas) }, (_, index) => `app${index}`);
   // Docker Engine 20.10 can miscount a network's endpoints when many go at once, and then never removes that network.
@@ -32,7 +35,7 @@ export async function stageCrashes(opened: AsyncDisposableStack, { containers, f
 
   const pager = await startPager();
   opened.defer(pager.close);
-  const said = await homeostatIn(folder, ...initArguments(['--compose', project], null, '.', 'autonomous'));
+  const said = await homeostatIn(folder, ...initArguments(['--compose', project], null, '.', policy));
   writeFileSync(join(folder, 'init.txt'), said);
   appendFileSync(join(folder, 'homeostat.yaml'), `\nnotify: { webhookUrl: "${pager.url}" }\n`);
   const agent = await startAgentIn(folder, 'bin/homeostat');
@@ -61,6 +64,7 @@ export async function stageCrashes(opened: AsyncDisposableStack, { containers, f
       return messages;
     },
     incidents: async () => ((await get(incidentsPath)) as { incidents: [] }).incidents,
+    approve: (planHash) => homeostatIn(folder, 'approve', '--plan', planHash),
     // Nothing restarts the process, and the measurement fails if it ends.
     restarts: async () => 0,
     async calls() {

@@ -65,7 +65,7 @@ async function stageCluster(opened: AsyncDisposableStack, options: StormOptions)
   if (nodes !== options.nodes || (await readDeployments()).size * podsPerDeployment !== options.pods)
     throw new Error(`another cluster is running; end it with ${exampleDir}/down`);
   await until('every Deployment is ready', 900_000, isWhole, undefined, 5_000);
-  const { pid, ...agent } = await installAgent(opened, options.folder);
+  const { pid, ...agent } = await installAgent(opened, options);
   const manager = Number(readFileSync(`${exampleDir}/.run/pids/kube-controller-manager`, 'utf8'));
   return {
     ...agent,

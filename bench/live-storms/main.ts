@@ -20,12 +20,18 @@ const checkEveryMs = 10_000;
 /** The watch goes on for this long after the repair, to see late incidents and pages. */
 const afterRepairMs = 60_000;
 
-async function play(stage: Stage, { calmS, watchS }: StormOptions): Promise<StormResult> {
+async function play(stage: Stage, { calmS, watchS, policy }: StormOptions): Promise<StormResult> {
   const calm = await watch(stage, calmS, async () => false);
   const struckAtMs = Date.now();
   let [checkedAtMs, wasBroken, repairedAtMs] = [0, false, Number.POSITIVE_INFINITY];
+  const approved = new Set<string>();
   const isOver = async () => {
-    await stage.messages();
+    const pages = (await stage.messages()).filter(isPage);
+    const offered = new Set(pages.flatMap(({ text }) => /approve --plan (\w+)/.exec(text)?.[1] ?? []));
+    for (const planHash of policy === 'ask' ? offered.difference(approved) : []) {
+      approved.add(planHash);
+      await stage.approve(planHash);
+    }
     if (Date.now() - checkedAtMs >= checkEveryMs) {
       checkedAtMs = Date.now();
       const isRepaired = await stage.isRepaired();
@@ -42,6 +48,7 @@ async function play(stage: Stage, { calmS, watchS }: StormOptions): Promise<Stor
     calm,
     storm,
     repairedS: Number.isFinite(repairedAtMs) ? Math.round((repairedAtMs - struckAtMs) / 1_000) : null,
+    approvals: approved.size,
     restarts: await stage.restarts(),
     messages: await stage.messages(),
     incidents: await stage.incidents().catch(() => null),
@@ -64,6 +71,7 @@ function reportOf(result: StormResult, goals: readonly Goal[]): string {
     costs('calm', result.calm),
     costs('storm', result.storm),
     result.repairedS === null ? 'not repaired' : `repaired after ${result.repairedS} s`,
+    `approvals: ${result.approvals}`,
     ...(result.incidents ?? []).map((one) => `${after(one.openedAtMs)}: ${one.id}, ${one.state}: ${one.headline}`),
     ...result.messages.map((one) => `${after(one.atMs)}: ${isPage(one) ? 'page' : one.kind}: ${one.title}`),
   ].join('\n  ');
@@ -71,25 +79,29 @@ function reportOf(result: StormResult, goals: readonly Goal[]): string {
 
 /**
  * `npm run -s bench -- live-storms [--pods N] [--nodes N] [--containers N] [--calm SECONDS] [--watch SECONDS]
- * [--keep] [STORM...]`: storms on a real Kubernetes and a real Docker Engine, against the built agent. Returns 1 if a goal is
+ * [--policy ask] [--keep] [STORM...]`: storms on a real Kubernetes and a real Docker Engine, against the built agent. Returns 1 if a goal is
  * missed. `--keep` leaves the Kubernetes cluster running for the next call.
  */
 export async function runLiveStorms(args: readonly string[]): Promise<number> {
   const options = Object.fromEntries(Object.keys(defaults).map((name) => [name, { type: 'string' } as const]));
   const parsed = parseArgs({
     args: [...args],
-    options: { ...options, keep: { type: 'boolean' } },
+    options: { ...options, policy: { type: 'string', default: 'autonomous' }, keep: { type: 'boolean' } },
     allowPositionals: true,
   });
-  const [{ keep, ...values }, positionals] = [parsed.values, parsed.positionals];
+  const [{ keep, policy, ...values }, positionals] = [parsed.values, parsed.positionals];
   const sizes = {
     ...defaults,
     ...Object.fromEntries(Object.entries(values).map(([name, text]) => [name, Number(text)])),
   };
   const isValid = Object.values(sizes).every((size) => Number.isInteger(size) && size > 0) && sizes.pods % 10 === 0;
-  if (!isValid || !positionals.every((name) => Object.hasOwn(storms, name))) {
+  if (
+    !isValid ||
+    (policy !== 'autonomous' && policy !== 'ask') ||
+    !positionals.every((name) => Object.hasOwn(storms, name))
+  ) {
     console.error(
-      `live-storms takes the storms ${Object.keys(storms).join(', ')}, whole numbers above 0, and pods in tens`,
+      `live-storms takes the storms ${Object.keys(storms).join(', ')}, the policy autonomous or ask, whole numbers above 0, and pods in tens`,
     );
     return 2;
   }
@@ -99,7 +111,7 @@ export async function runLiveStorms(args: readonly string[]): Promise<number> {
   let exitCode = 0;
   for (const [name, { stage, goalsOf }] of Object.entries(storms)) {
     if (positionals.length > 0 && !positionals.includes(name)) continue;
-    const given = { ...sizes, calmS: sizes.calm, watchS: sizes.watch, folder: join(root, name) };
+    const given = { ...sizes, calmS: sizes.calm, watchS: sizes.watch, policy, folder: join(root, name) } as const;
     mkdirSync(given.folder);
     await using opened = new AsyncDisposableStack();
     const result = await play(await stage(opened, given), given);

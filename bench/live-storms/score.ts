@@ -11,6 +11,7 @@ export interface StormResult {
   readonly storm: Watched;
   /** Null if it was not repaired while it was watched. */
   readonly repairedS: number | null;
+  readonly approvals: number;
   readonly restarts: number;
   readonly messages: readonly ReceivedMessage[];
   /** Null if the agent did not answer. */

@@ -10,6 +10,8 @@ export interface StormOptions {
   readonly calmS: number;
   /** How long the storm is watched. */
   readonly watchS: number;
+  /** The preset that `init` writes. Under `ask`, the plan that a page names is approved. */
+  readonly policy: 'autonomous' | 'ask';
   /** Holds each storm's configuration, log and journal. */
   readonly folder: string;
 }
@@ -31,6 +33,7 @@ export interface Stage {
   readonly isRepaired: () => Promise<boolean>;
   readonly messages: () => Promise<readonly ReceivedMessage[]>;
   readonly incidents: () => Promise<readonly IncidentSummary[]>;
+  readonly approve: (planHash: string) => Promise<unknown>;
   readonly restarts: () => Promise<number>;
   /** The agent's calls in the last minute, if the engine has a budget for them. */
   readonly calls?: () => Promise<{ readonly used: number; readonly budget: number }>;
