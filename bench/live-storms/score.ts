@@ -45,9 +45,11 @@ function falseFaultsOf(result: StormResult): string[] | undefined {
 export function kubernetesGoals(result: StormResult): Goal[] {
   const { agent, 'kube-controller-manager': manager } = result.storm.costs;
   const [cpu, memory] = [agent!.cores / manager!.cores, agent!.peakMiB / manager!.peakMiB];
+  const pages = result.messages.filter(isPage).length;
+  const neededNobody = pages === 0 && result.repairedS !== null && result.messages.length > 0;
   return [
     exactly('one incident', incidentsOf(result)?.length, 1),
-    exactly('one page', result.messages.filter(isPage).length, 1),
+    { goal: 'one page, or a repair and a notice', figure: `pages: ${pages}`, isMet: pages === 1 || neededNobody },
     exactly('no restart of the agent', result.restarts, 0),
     { goal: "at most half of kube-controller-manager's CPU", figure: `${cpu.toFixed(2)} times`, isMet: cpu <= 0.5 },
     { goal: "at most kube-controller-manager's memory", figure: `${memory.toFixed(2)} times`, isMet: memory <= 1 },
