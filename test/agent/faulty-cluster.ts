@@ -159,7 +159,7 @@ export class FaultyCluster {
   #receive(note: AgentNotification): void {
     this.sent.push(note);
     this.pages.push(note.text.map((line) => renderStatement(line)).join('\n'));
-    const { incidentId, decisionId, severity, rung, reason } = note;
+    const { incidentId, decisionId, severity, rung = 1, reason } = note;
     if (!this.hasReceiver || incidentId === null || reason === null) return;
     const call = { type: 'call', atMs: this.nowMs, incidentId, decisionId, severity, rung, to: [], ...reason } as const;
     applyRecordToKnowledge(this.agent.knowledge, call);
