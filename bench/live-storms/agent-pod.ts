@@ -55,8 +55,7 @@ export async function installAgent(opened: AsyncDisposableStack, { folder, polic
       pid = found && Number(found[1]);
       return pid;
     },
-    approve: (planHash) =>
-      adminShell(`${kubectl} exec deploy/homeostat -c agent -- homeostat approve --plan ${planHash}`),
+    approve: (args) => adminShell(`${kubectl} exec deploy/homeostat -c agent -- homeostat approve ${args.join(' ')}`),
     restarts: async () => Number(await status('restartCount')) + Number((await podUid()) !== firstUid),
     messages: async () =>
       (await adminShell(`${kubectl} logs deploy/homeostat -c receiver`))

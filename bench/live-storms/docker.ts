@@ -64,7 +64,7 @@ export async function stageCrashes(
       return messages;
     },
     incidents: async () => ((await get(incidentsPath)) as { incidents: [] }).incidents,
-    approve: (planHash) => homeostatIn(folder, 'approve', '--plan', planHash),
+    approve: (args) => homeostatIn(folder, 'approve', ...args),
     // Nothing restarts the process, and the measurement fails if it ends.
     restarts: async () => 0,
     async calls() {

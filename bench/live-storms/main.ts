@@ -20,6 +20,9 @@ const checkEveryMs = 10_000;
 /** The watch goes on for this long after the repair, to see late incidents and pages. */
 const afterRepairMs = 60_000;
 
+/** The arguments of a page's last command to approve, which is the one that needs no terminal. */
+const approvalIn = (text: string) => [...text.matchAll(/homeostat approve ([\w -]+)$/gm)].at(-1)?.[1];
+
 async function play(stage: Stage, { calmS, watchS, policy }: StormOptions): Promise<StormResult> {
   const calm = await watch(stage, calmS, async () => false);
   const struckAtMs = Date.now();
@@ -27,10 +30,10 @@ async function play(stage: Stage, { calmS, watchS, policy }: StormOptions): Prom
   const approved = new Set<string>();
   const isOver = async () => {
     const pages = (await stage.messages()).filter(isPage);
-    const offered = new Set(pages.flatMap(({ text }) => /approve --plan (\w+)/.exec(text)?.[1] ?? []));
-    for (const planHash of policy === 'ask' ? offered.difference(approved) : []) {
-      approved.add(planHash);
-      await stage.approve(planHash);
+    const offered = new Set(pages.flatMap(({ text }) => approvalIn(text) ?? []));
+    for (const args of policy === 'ask' ? offered.difference(approved) : []) {
+      approved.add(args);
+      await stage.approve(args.split(' '));
     }
     if (Date.now() - checkedAtMs >= checkEveryMs) {
       checkedAtMs = Date.now();

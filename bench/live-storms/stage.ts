@@ -33,7 +33,8 @@ export interface Stage {
   readonly isRepaired: () => Promise<boolean>;
   readonly messages: () => Promise<readonly ReceivedMessage[]>;
   readonly incidents: () => Promise<readonly IncidentSummary[]>;
-  readonly approve: (planHash: string) => Promise<unknown>;
+  /** Runs `homeostat approve` with these arguments. */
+  readonly approve: (args: readonly string[]) => Promise<unknown>;
   readonly restarts: () => Promise<number>;
   /** The agent's calls in the last minute, if the engine has a budget for them. */
   readonly calls?: () => Promise<{ readonly used: number; readonly budget: number }>;
