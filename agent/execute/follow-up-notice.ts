@@ -1,3 +1,4 @@
+import type { NotificationMessage } from '../../model/alerts/paging.ts';
 import type { DecisionId } from '../../model/entity.ts';
 import type { Incident } from '../../model/incident.ts';
 import { phrase } from '../../model/messages/language.ts';
@@ -30,6 +31,8 @@ import { isWaveFailure } from './storm-paging.ts';
 const awaitsPageMs = 2 * minuteMs;
 /** How long a new cause waits for the repair that the model has chosen to be checked and offered. */
 const awaitsRepairMs = 15 * secondMs;
+/** A request loses one target after another while the engine heals them. Its notices are then this far apart. */
+const shrinksForMs = minuteMs;
 
 interface News {
   /** Tells it from the other news of its incident. */
@@ -146,14 +149,22 @@ function waitingRepairNews(
   // A repeated offer of the same actions is no news, unless they have been tried. Two proposals may differ only in their values.
   const actionsOf = (one: DecisionId | null) => {
     const steps = (one && knowledge.decisions.get(one)?.plan.steps) ?? [];
-    return JSON.stringify(steps.map(({ action }) => (plan.proposal ? action : [action.name, action.target])));
+    return steps.map(({ action }) => JSON.stringify(plan.proposal ? action : [action.name, action.target]));
+  };
+  const own = actionsOf(id);
+  const isCoveredBy = ({ decisionId: toldId, kind }: NotificationMessage, toldAtMs: number) => {
+    const told = actionsOf(toldId);
+    const isUnanswered = toldId !== null && knowledge.decisions.get(toldId)?.approval?.answers.length === 0;
+    const mayStillShrink =
+      kind === 'notice' && !plan.proposal && isUnanswered && Math.abs(nowMs - toldAtMs) < shrinksForMs;
+    return mayStillShrink ? new Set(own).isSubsetOf(new Set(told)) : own.join() === told.join();
   };
   const isTold = knowledge.notifications
     .get(incident.id)
     ?.some(
       ({ raisedAtMs, note }) =>
         note.text.includes('homeostat approve') &&
-        (raisedAtMs >= approval.atMs || (!hasStopped && actionsOf(note.decisionId) === actionsOf(id))),
+        (raisedAtMs >= approval.atMs || (!hasStopped && isCoveredBy(note, raisedAtMs))),
     );
   if (isTold) return null;
   return {

@@ -38,3 +38,18 @@ test.each([
   expect(agent.ofType('approval').map(({ state }) => state)).toEqual(states);
   expect(agent.effects()).toEqual(effects);
 });
+
+test('a request that loses one target after another is announced at once, and then only after a minute', () => {
+  const hangs = ['115s', '130s', '15m'].map(
+    (lasts, n) => `{ at: 2m, kind: instance-hang, target: worker-${n + 1}, lasts: ${lasts} }`,
+  );
+  const agent = startAgent({ restart: 'ask', faults: `[${hangs}]` });
+  agent.runForMs(330_000);
+  const notices = agent.ofType('notification').filter(({ note }) => note.kind === 'notice');
+  const [first, last, ...others] = new Map(notices.map(({ note, raisedAtMs }) => [note.decisionId, raisedAtMs]));
+  assert(first && last);
+  const askedAtMs = (id: string | null) => agent.ofType('approval').find((approval) => approval.id === id)!.atMs;
+  expect([first[1] - askedAtMs(first[0]), others]).toEqual([0, []]);
+  expect(askedAtMs(last[0]) - first[1]).toBeLessThan(30_000);
+  expect(Math.floor((last[1] - first[1]) / 1_000)).toBe(60);
+});
