@@ -43,7 +43,7 @@ const isolated = [
   'test/{cli/profile-new,engines/kubernetes/pod-setup}.test.ts',
   // These change the environment, the timers or the terminal.
   'test/{net,recordings,tui}/**/*.test.{ts,tsx}',
-  'test/bench/faults/kubernetes.test.ts',
+  'test/bench/{faults/kubernetes,replay-time}.test.ts',
   'test/engines/{docker/{client,large-engine},hosts/inventory,kafka/sasl,openstack/openstack,shared/engine-latency}.test.ts',
   'test/{investigations/{daemon,front-ends,model},llm/{chat-model,keys,providers},tools/opentelemetry-docs}.test.ts',
 ];

@@ -5,7 +5,12 @@ import { rehearsePlans } from '../../../sim/twin/rehearse.ts';
 import type { TwinReply, TwinRequest } from '../../../sim/twin/threaded-twin.ts';
 import { replace } from '../../../test/recordings/harness/replace.ts';
 
-/** Virtual time for a daemon in this process. It stands still during a query or a rehearsal, however busy the machine. */
+const isReadingFiles = (): boolean => process.getActiveResourcesInfo().some((name) => name.startsWith('FSReq'));
+
+/**
+ * Virtual time for a daemon in this process. It stands still during a query, a rehearsal or a call to the file system, however busy
+ * the machine.
+ */
 export class ReplayTime implements Disposable {
   readonly #replaced = new DisposableStack();
   /** Earliest first. */
@@ -74,7 +79,7 @@ export class ReplayTime implements Disposable {
   }
 
   async #settle(): Promise<void> {
-    for (let awaited: unknown; awaited !== this.#realWork; await setImmediate()) {
+    for (let awaited: unknown; awaited !== this.#realWork || isReadingFiles(); await setImmediate()) {
       awaited = this.#realWork;
       await awaited;
     }
