@@ -3,12 +3,14 @@ import type { Outcome } from '../../model/outcome.ts';
 import type { Approval } from '../../model/plans/approval.ts';
 import { statement, templated } from '../../model/statement.ts';
 import { minuteMs, secondMs } from '../../model/time.ts';
+import { harmPagesAfterMs } from '../analyze/incidents/timing.ts';
 import { expireApproval, supersedeApproval, withdrawApproval } from '../guard/approvals.ts';
 import { raisedPages } from '../guard/escalation.ts';
 import type { AgentStateForGuard } from '../guard/guard.ts';
 import { endingOf } from '../knowledge/attempts.ts';
+import { lastDecision } from '../knowledge/blocks.ts';
 import type { Decision, Knowledge } from '../knowledge/knowledge-types.ts';
-import { decisionsOfStorm, partsOf, runsInWaves, type StormIncident } from '../knowledge/storms.ts';
+import { decisionsOfStorm, openFaultsOfStorm, partsOf, runsInWaves, type StormIncident } from '../knowledge/storms.ts';
 import type { StepLog } from '../step-log.ts';
 import { type Asking, stormRequestOf } from './storm-request.ts';
 
@@ -16,6 +18,8 @@ import { type Asking, stormRequestOf } from './storm-request.ts';
 const quietMs = 10 * secondMs;
 /** The page waits for the request, and must still arrive within a minute. */
 const gatherMsMax = 40 * secondMs;
+/** Faults that have yet to ask would need a second page. For them it may take as long as a page for harm does. */
+const gatherAllMsMax = harmPagesAfterMs - quietMs;
 /** An approver has this long to answer before a larger request may replace the one that they are reading. */
 const readingMs = minuteMs;
 
@@ -46,7 +50,9 @@ export function advanceStormRequests(scope: Scope, log: StepLog, storm: StormInc
   const askedAtMs = asking.filter(({ id }) => !held.has(id)).map(({ approval }) => approval.requestedAtMs);
   if (askedAtMs.length === 0 || (open?.approval && !mayBeReplaced(knowledge, open.approval, nowMs))) return null;
   const isSettled = Math.abs(nowMs - Math.max(...askedAtMs)) >= quietMs;
-  if (!isSettled && Math.abs(nowMs - Math.min(...askedAtMs)) < gatherMsMax) return null;
+  const mayMoreAsk = openFaultsOfStorm(knowledge, storm).some((fault) => !lastDecision(knowledge, fault)?.approval);
+  const gatherMs = mayMoreAsk ? gatherAllMsMax : gatherMsMax;
+  if (!isSettled && Math.abs(nowMs - Math.min(...askedAtMs)) < gatherMs) return null;
   const decisionId = `D-${knowledge.lastDecisionNumber + 1}` as const;
   if (open?.approval)
     log.note(supersedeApproval(open.approval, nowMs, statement('plan-replaced', { decision: decisionId })));

@@ -170,6 +170,13 @@ describe('a storm that needs a person', () => {
     expect(keepAsking(60).pageCount).toBe(1);
   });
 
+  test('waits longer for faults that are still being planned, so that one request holds them all', () => {
+    const cluster = new StormCluster(80, asking);
+    cluster.agent.analysis.shed = ['forecasts', 'inspections', 'planning'];
+    expect(cluster.crash(range(72)).untilAsked().requests()[0]!.does).toHaveLength(72);
+    expect(cluster.run(20).pageCount).toBe(1);
+  });
+
   test('has its approval cover no fault that came after the card', () => {
     const cluster = new StormCluster(16, asking).crash(range(6)).untilAsked();
     const [request] = cluster.requests();
