@@ -67,6 +67,14 @@ describe('review by flags', () => {
     },
   );
 
+  test('doctor knows the action of an accepted repair', async () => {
+    const kiln = await kilnWith({ commands: { repairs: [cool] } });
+    await kiln.run('review --accept cool');
+    const { stdout } = await kiln.run('doctor');
+    expect(stdout).toMatch(/policy.*rules/);
+    expect(stdout).not.toContain('is not declared');
+  });
+
   test('a changed repair waits, and loses its old rule when it is accepted again', async () => {
     const kiln = await kilnWith({ commands: { repairs: [cool] } });
     await kiln.run('review --accept cool --unattended');

@@ -7,6 +7,7 @@ import type { Policy } from '../../../agent/policy/policy.ts';
 import { isPlaintextOverNetwork } from '../../../api/access.ts';
 import { apiAddress } from '../../../api/address.ts';
 import { apiTokenFilePath } from '../../../api/tokens.ts';
+import { readDeclaredActions } from '../../../config/commands/declared-actions.ts';
 import type { Config } from '../../../config/config.ts';
 import { customActionDefinitions } from '../../../config/custom-action-definitions.ts';
 import { stateFiles } from '../../../config/state-files.ts';
@@ -126,7 +127,7 @@ function checkPolicy(
   });
   try {
     const { path, text } = readFileArgument(io, config.policy);
-    const parsed = parsePolicy(text, path, customActionDefinitions(config.actions));
+    const parsed = parsePolicy(text, path, customActionDefinitions(readDeclaredActions(config)));
     if (!parsed.ok)
       return failed(t`${parsed.problems.length} validation errors`, `homeostat policy lint ${shellQuote(path)}`);
     const { policy } = parsed;
