@@ -1,8 +1,10 @@
+import { steadyMsMin } from '../../../model/outcome.ts';
 import type { Sli } from '../../../model/telemetry/sli.ts';
 import { isPushedSli } from '../../monitor/slis/ingest-work.ts';
 import type { ServiceScope } from '../services/readings.ts';
 import { measuredAfterMs, settlesMs } from '../services/repair-aftermath.ts';
 import { withAllCallees } from '../services/service-graph.ts';
+import { rolloutSeenWithinMs } from '../services/symptoms.ts';
 import { slisBeside } from '../slis/bad-work.ts';
 import { readSli } from '../slis/read-sli.ts';
 
@@ -14,7 +16,26 @@ export const isClearedByEvents = (
   onsetMs: number,
 ): boolean =>
   onsetMs >= effectAtMs + measuredAfterMs &&
-  (ranWellAfter(scope, workloadIds, effectAtMs, onsetMs) || didDependencyStop(scope, workloadIds, effectAtMs, onsetMs));
+  (ranWellAfter(scope, workloadIds, effectAtMs, onsetMs) ||
+    didDependencyStop(scope, workloadIds, effectAtMs, onsetMs) ||
+    ranWellAfterUndo(scope, workloadIds, effectAtMs, onsetMs));
+
+/** A change that was taken back has ended its harm once the work is good again. What fails after that is another fault. */
+const ranWellAfterUndo = (
+  scope: ServiceScope,
+  workloadIds: readonly string[],
+  effectAtMs: number,
+  onsetMs: number,
+): boolean =>
+  (scope.topology.inventory.recordedChanges ?? []).some(
+    ({ workloadIds: changedIds, atMs, ended }) =>
+      ended?.how === 'taken-back' &&
+      atMs <= effectAtMs + rolloutSeenWithinMs &&
+      effectAtMs < ended.atMs &&
+      ended.atMs + steadyMsMin <= onsetMs &&
+      changedIds.some((id) => workloadIds.includes(id)) &&
+      ranWellAfter(scope, workloadIds, ended.atMs, onsetMs),
+  );
 
 /** A dependency that went down right before the fault, and well after the change, is the nearer cause. */
 function didDependencyStop(
@@ -43,7 +64,7 @@ function ranWellAfter(
   effectAtMs: number,
   onsetMs: number,
 ): boolean {
-  const then = { ...scope, nowMs: effectAtMs + measuredAfterMs };
+  const then = { ...scope, nowMs: Math.min(onsetMs, effectAtMs + measuredAfterMs) };
   const query = { sinceMs: effectAtMs, onsetMs: effectAtMs };
   const collected = slisBeside(scope, workloadIds).filter((sli) => !isPushedSli(sli));
   const trusted = collected.filter(({ isTrusted }) => isTrusted);

@@ -205,3 +205,20 @@ test('a fault after good work does not turn the check of a release', () => {
   watched.run(100);
   expect(listed()).toContain('check: no difference');
 });
+
+test('a release that was taken back, with good work since, is not blamed for the next fault', () => {
+  const { watched, deploy, more, knowledge } = watch();
+  const { stack, kernel } = watched;
+  const good = stack.workloads.get('api')!.version!;
+  deploy('failing');
+  watched.run(100);
+  // An engine reports the agent's own undo only as the end of the change.
+  more.changes = more.changes.map((change) => ({ ...change, ended: { how: 'taken-back', atMs: kernel.nowMs() } }));
+  stack.deploy('api', good);
+  stack.events.pop();
+  watched.run(70);
+  breakApi(watched, never);
+  watched.run(100);
+  const blamed = [...knowledge.contexts.values()].map(({ suspects = [] }) => suspects.some(({ isLikely }) => isLikely));
+  expect(blamed).toEqual([true, false]);
+});
