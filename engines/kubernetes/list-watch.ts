@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../agent/ports.ts';
 import { exponentialBackoffMs } from '../../model/backoff.ts';
-import { KubeApiError, type KubernetesApi } from '../shared/kube-api.ts';
+import { KubeApiError, type KubernetesApi, silentReason } from '../shared/kube-api.ts';
 import { type KubernetesObject, kubeIdOf } from './objects.ts';
 
 export interface KubeListWatchOptions<T extends KubernetesObject> {
@@ -30,7 +30,7 @@ export interface KubeObjectUpdate<T> {
 }
 
 const pageSize = 500;
-/** A watch counts as broken after this long without a message. A working watch gets a bookmark event every minute. */
+/** After this long without a message, a watch may be broken. Most get a bookmark every minute, but the server promises none. */
 const idleMs = 90_000;
 /** Watches time out after a random 240 to 300 s, so that they do not all reconnect at once. */
 const watchS = (): number => 240 + Math.floor(60 * Math.random());
@@ -153,10 +153,12 @@ export class KubeListWatch<T extends KubernetesObject> {
         failures = 0;
       } catch (error) {
         if (signal.aborted) return;
-        const { status, retryAfterMs } = error instanceof KubeApiError ? error : noAnswer;
+        const { status, reason, retryAfterMs } = error instanceof KubeApiError ? error : noAnswer;
         // Forget the resourceVersion to force a full re-list. The watch cannot resume after errors such as `410 Gone`
         // or a restore from backup.
         version = null;
+        // The list tells whether the server has failed, or only had nothing to say.
+        if (reason === silentReason) continue;
         this.#error = error instanceof Error ? error.message : String(error);
         this.#failedWith = status;
         const pause = exponentialBackoffMs(pauseMs.first, failures++, pauseMs.max);
@@ -206,6 +208,6 @@ export class KubeListWatch<T extends KubernetesObject> {
   }
 }
 
-const noAnswer = { status: 0, retryAfterMs: null };
+const noAnswer = { status: 0, reason: '', retryAfterMs: null };
 
 const withQuery = (path: string, query: string): string => `${path}${path.includes('?') ? '&' : '?'}${query}`;

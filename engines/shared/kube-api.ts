@@ -24,6 +24,9 @@ export class KubeApiError extends Error {
   }
 }
 
+/** The reason of a stream that the server has accepted, and on which it has then sent nothing for too long. */
+export const silentReason = 'Silent';
+
 export interface KubeRequest {
   readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** Includes the query string: `/api/v1/pods?limit=500`. */
@@ -49,7 +52,7 @@ export interface KubernetesApi {
   text(request: KubeRequest): Promise<string>;
   /**
    * Streams a response line by line.
-   * @param idleMs idle time after which the connection counts as broken
+   * @param idleMs idle time after which the stream is given up, with `silentReason`
    */
   follow(request: KubeRequest, idleMs: number, onLine: (line: string) => void): Promise<void>;
   /** Opens a WebSocket, and returns the bytes that the server sends on it. */
@@ -119,7 +122,13 @@ export function kubernetesApi(server: string, sign: KubeRequestSigner, namespace
       const response = await open(one, idleMs);
       if ((response.statusCode ?? 0) >= 400)
         throw toError(response.statusCode!, response.headers['retry-after'], await readAll(response));
-      await eachLine(response, onLine);
+      let isSilent = false;
+      response.once('timeout', () => (isSilent = true));
+      await eachLine(response, onLine).catch((error) => {
+        throw isSilent
+          ? new KubeApiError(0, silentReason, t`${new URL(server).host} did not respond for ${idleMs} ms`)
+          : error;
+      });
     },
     async webSocket(asked, protocol) {
       const response = await open({ ...asked, headers: webSocketHeaders(protocol) }, requestMsMax, false);

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { exportTraces } from '../../api/traces.ts';
 import { startSlackBot } from '../../chatops/slack/slack-bot.ts';
 import { callPrometheusApi } from '../../collectors/prometheus/client.ts';
+import { silentReason } from '../../engines/shared/kube-api.ts';
 import { connectToKubernetes } from '../../engines/shared/kube-connect.ts';
 import { resolveHttpAccess } from '../../net/access.ts';
 import { OutboundHttp } from '../../net/http-client.ts';
@@ -101,11 +102,12 @@ describe.runIf(canRun('openssl'))('behind a proxy and with a private CA', () => 
     expect(await versionWith({ 'proxy-url': company.proxyUrl })).toEqual({ gitVersion: 'v1.37.2' });
   });
 
-  test('the Kubernetes client keeps its connection, and repeats only a read if that was closed', async () => {
+  test('the Kubernetes client keeps its connection, repeats only a read if that was closed, and names a silent stream', async () => {
     const { company } = services;
     const seen = new Set<unknown>();
     const local = await company.serve(({ socket, url }, response) => {
       if (url === '/closes' && seen.has(socket)) return void socket.end();
+      if (url === '/silent') return response.flushHeaders();
       seen.add(socket);
       response.end('{}');
     });
@@ -124,6 +126,9 @@ describe.runIf(canRun('openssl'))('behind a proxy and with a private CA', () => 
     expect(await api.request({ path: '/closes' })).toEqual({});
     await expect(api.request({ path: '/closes', method: 'POST', body: {} })).rejects.toThrow('socket hang up');
     expect(seen.size).toBe(2);
+    // On a busy machine, the time may run out before the headers have come.
+    const endOfSilentStream = () => api.follow({ path: '/silent' }, 200, () => {}).catch(({ reason }) => reason);
+    await expect.poll(endOfSilentStream, { timeout: 20_000 }).toBe(silentReason);
   });
 
   test('a page succeeds if one Alertmanager is down, and fails if all of them fail', async () => {

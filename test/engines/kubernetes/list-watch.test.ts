@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { KubeListWatch, type KubeListWatchOptions } from '../../../engines/kubernetes/list-watch.ts';
 import type { KubernetesObject } from '../../../engines/kubernetes/objects.ts';
+import { KubeApiError, silentReason } from '../../../engines/shared/kube-api.ts';
 import { objectMeta } from './objects.ts';
 
 const objectAt = (name: string, resourceVersion: string) => ({ metadata: objectMeta(name, { resourceVersion }) });
@@ -30,4 +31,31 @@ test('a new list converts and reports only what has changed, and keeps the other
     ['changed', true],
     ['gone', false],
   ]);
+});
+
+test.each([
+  [silentReason, null],
+  ['Timeout', 'failed'],
+])('a watch that ends as %s is listed again, with the error %s meanwhile', async (reason, expected) => {
+  const errorAtSecondList = Promise.withResolvers<string | null>();
+  let lists = 0;
+  const watch: KubeListWatch<KubernetesObject> = new KubeListWatch({
+    api: {
+      async request() {
+        if (++lists === 2) errorAtSecondList.resolve(watch.error);
+        return { metadata: { resourceVersion: '9' }, items: [] };
+      },
+      follow: () => (lists === 1 ? Promise.reject(new KubeApiError(0, reason, 'failed')) : new Promise(() => {})),
+    },
+    clock: { nowMs: () => 0 },
+    timer: {
+      setAt(_: number, fire: () => void) {
+        queueMicrotask(fire);
+        return () => {};
+      },
+    },
+    path: '/daemonsets',
+  } as unknown as KubeListWatchOptions<KubernetesObject>);
+  expect(await errorAtSecondList.promise).toBe(expected);
+  watch.end();
 });
