@@ -117,11 +117,12 @@ export class SparkRunInspector {
   /** Reads one run's telemetry from its driver or event log. If the read fails, the earlier telemetry is kept. */
   async #read(run: SparkRun, entry: Entry, log: ArchivedSparkApp | undefined, nowMs: number): Promise<void> {
     const signal = AbortSignal.timeout(readWithinMs);
+    let problem: string | null = null;
     const noted = ({ message }: Error) => {
-      entry.problem = message;
+      problem = message;
       return null;
     };
-    Object.assign(entry, { readAtMs: nowMs, problem: null });
+    entry.readAtMs = nowMs;
     const tail = entry.exception === null ? run.readDriverLog?.(signal).catch(noted) : null;
     const live = await this.#readDriver(run, entry.telemetry, nowMs, signal).catch(noted);
     const logged = live || entry.archived ? undefined : await log?.read(signal).catch((error) => void noted(error));
@@ -133,6 +134,7 @@ export class SparkRunInspector {
     // If the event log was only partly read, make the run due again at the next poll.
     if (logged === null) entry.readAtMs = nowMs - rereadAfterMs;
     entry.state = run.job.state;
+    entry.problem = problem;
   }
 
   async #readDriver({ ui, appId }: SparkRun, before: SparkTelemetry | null, nowMs: number, signal: AbortSignal) {

@@ -133,6 +133,9 @@ class Spark implements PolledEngine {
     if (one === undefined) return [];
     return [
       ...(one.run.isStandalone ? await this.#standalone!.describe(subject, signal, t) : telemetryLines(one, t)),
+      ...(one.problem === null
+        ? []
+        : [t`${one.run.job.id} is not diagnosed in full: ${sparkErrorExcerpt(one.problem)}`]),
       ...diagnoseSparkRun(one, this.#settings, nowMs).conditions.flatMap(conditionLines),
     ];
   }
@@ -239,14 +242,10 @@ function unreadable(inspected: readonly InspectedSparkRun[]): IntegrationCheckFi
   );
 }
 
-function telemetryLines(
-  { run, telemetry: { exits, stages, queries }, problem }: InspectedSparkRun,
-  t: Translate,
-): string[] {
+function telemetryLines({ run, telemetry: { exits, stages, queries } }: InspectedSparkRun, t: Translate): string[] {
   const newest = stages.toSorted((a, b) => a.id - b.id).slice(-3);
   return [
     `${run.object.name} ${run.appId} ${run.job.state}`,
-    ...(problem === null ? [] : [t`${run.job.id} is not diagnosed in full: ${sparkErrorExcerpt(problem)}`]),
     ...exits.slice(-5).map(({ id, reason }) => t`Executor ${id}: ${sparkErrorExcerpt(reason)}`),
     ...newest.map(({ id, name, failure }) => t`Stage ${id}: ${sparkErrorExcerpt(failure ?? name)}`),
     ...currentStreamingQueries(queries).map(({ name, id, state }) => t`Query ${name || id}: ${state}`),

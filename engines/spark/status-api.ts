@@ -148,6 +148,8 @@ export async function readStreamingQueries(
 ) {
   const { ui, root, signal } = endpoint;
   const html = await ui.text('/StreamingQuery/', signal).catch(() => null);
+  // A page that came too late does not show that there is no query, and only a batch is restarted unattended.
+  signal.throwIfAborted();
   if (html === null) return before;
   const listed = parseStreamingQueriesHtml(html, nowMs);
   if (!listed.some(({ state }) => state === 'running')) return listed;

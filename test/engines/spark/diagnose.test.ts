@@ -5,6 +5,7 @@ import { SparkRunInspector } from '../../../engines/spark/inspector.ts';
 import type { SparkRun, SparkStage, SparkTelemetry, StreamingQuery } from '../../../engines/spark/run.ts';
 import { checkpointRootKey, relevantSparkConf } from '../../../engines/spark/run.ts';
 import { sparkSettings } from '../../../engines/spark/settings.ts';
+import { readStreamingQueries } from '../../../engines/spark/status-api.ts';
 import { recordStreamingQueryBatch } from '../../../engines/spark/streaming-queries.ts';
 import type { Job } from '../../../model/cluster/job.ts';
 import { conditionLines } from '../../../model/conditions/condition-lines.ts';
@@ -290,6 +291,16 @@ test('a failed run is taken for a batch only if it was read', async () => {
   expect(await inspector.inspect([run], new Map(), nowMs)).toMatchObject([{ isRead: true }]);
   inspector.keepOnly([]);
   expect(await inspector.inspect([run], new Map(), nowMs)).toMatchObject([{ isRead: false }]);
+});
+
+test('a page of streaming queries that comes too late does not show that there is no query', async () => {
+  const late = new AbortController();
+  const text = async () => {
+    late.abort(new Error('no answer in time'));
+    throw late.signal.reason;
+  };
+  const endpoint = { ui: { text, get: text }, root: '/api/v1/applications/a', signal: late.signal };
+  await expect(readStreamingQueries(endpoint, [], nowMs)).rejects.toThrow('no answer in time');
 });
 
 test.each([

@@ -107,9 +107,13 @@ test('a standalone driver in client mode is found through the link on the master
   driver.responses['/api/v1/applications/a/allexecutors'] = [
     { ...tasks, id: '0', hostPort: '127.0.0.1:1', isActive: true },
   ];
-  const { poll } = await watchSpark({ urls: [master.url], headers: { cookie: 'for-the-master' } });
+  const { poll, spark } = await watchSpark({ urls: [master.url], headers: { cookie: 'for-the-master' } });
   expect((await poll()).part.objections).toMatchObject([{ code: 'SHUFFLE_DATA', values: { bytes: 7 } }]);
   expect(driver.requests.filter(({ cookie }) => cookie)).toEqual([]);
+  // This driver lists only its executors.
+  driver.responses['/api/v1/applications/a/stages'] = [];
+  const lines = await spark.describe({ kind: 'job', id: 'a', name: 'a' }, AbortSignal.timeout(20_000), t);
+  expect(lines.join('\n')).toMatch(/^executor 0 .*\na is not diagnosed in full: .* answers 404/);
   master.responses['/json/'] = listing(Array.from({ length: 200 }, (_, i) => `app-${i}`));
   await poll();
   expect(master.requests.length + driver.requests.length).toBeLessThan(120);
