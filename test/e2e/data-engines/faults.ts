@@ -1,6 +1,7 @@
 import { Admin } from '@platformatic/kafka';
 
-import type { EngineExample } from './example.ts';
+import { until } from '../fixture/until.ts';
+import { type EngineExample, type ExampleAgent, waitTimeoutMs } from './example.ts';
 
 export interface EngineFault {
   readonly begin: (example: EngineExample) => Promise<unknown>;
@@ -8,8 +9,8 @@ export interface EngineFault {
   readonly acts: RegExp;
   /** Set if the remediation needs approval. */
   readonly asks?: true;
-  /** How long the agent must have watched the load before the fault. */
-  readonly watchedMs?: number;
+  /** Waits for what the agent must have seen before the fault. */
+  readonly untilWatched?: (agent: ExampleAgent) => Promise<unknown>;
   /** A script that must succeed after the remediation. */
   readonly shows?: string;
   readonly end?: (example: EngineExample) => Promise<unknown>;
@@ -35,8 +36,17 @@ export const takeSavepointScript = `
   id=$(curl -s ${flink}/jobs/$job/savepoints -d '{}' | grep -oP '\\w{32}')
   timeout 60 bash -c "until curl -s ${flink}/jobs/$job/savepoints/$id | grep location; do sleep 0.5; done"`;
 
-/** A run that was never read may be a stream, so its restart asks. A driver's first answer may be too late for one read. */
-const afterDriverIsRead = { watchedMs: 30_000 };
+/** A run that was never read may be a stream, so its restart asks. On a busy machine, a driver's first answers come too late. */
+const afterDriverIsRead = {
+  async untilWatched(agent: ExampleAgent) {
+    let described = '';
+    const isRead = async () => {
+      described = (await agent.cli('describe', 'job/sums')).stdout;
+      return described.includes('executor') && !described.includes('not diagnosed in full');
+    };
+    await until('the agent has read the driver', waitTimeoutMs, isRead, () => described, 5_000);
+  },
+};
 
 async function sparkWorkers(example: EngineExample) {
   const { activedrivers } = JSON.parse(await example.sh(`curl -s ${spark}/json/`));

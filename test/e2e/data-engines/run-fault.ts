@@ -56,7 +56,7 @@ export async function expectFaultPersists(
 export async function runFault(example: EngineExample, fault: EngineFault): Promise<void> {
   await using agent = await example.runAgent();
   await example.untilServed();
-  await example.runLoad(fault.watchedMs ?? 0);
+  await fault.untilWatched?.(agent);
   try {
     await (isNightly ? expectFaultPersists(example, agent, fault) : fault.begin(example));
     await expectRemediated(agent, fault);
