@@ -56,6 +56,11 @@ const textFormats = (
       'common',
       String.raw`^(?:(?:INFO: +)?(?<client>[\da-f.:]+) )?[^"]*(?=")(?<!://\S+ )${request} ${status}\b(?: \S+ "${quoted}" "(?<userAgent>${quoted})")?`,
     ],
+    // Synapse, and custom formats of nginx. A number after another may be a size.
+    [
+      'status-first',
+      String.raw`^[^"]*(?<!\s[\d.]+|://\S+) (?<status>[1-5]\d\d)!? ${request}(?: "(?<userAgent>${quoted})")?`,
+    ],
     ['morgan', String.raw`${prefix}${verb} (?<path>/\S*) (?:HTTP/[\d.]+ )?${status}(?: |$)`],
     ['serilog', String.raw`${prefix}HTTP "?${verb}"? "?(?<path>/[^"\s]*)"? responded ${status} in \d`],
     ['aspnet', String.raw`${prefix} *Request finished HTTP/[\d.]+ ${verb} ${target} (?:\S+ \S+ )?- ${status} `],

@@ -31,6 +31,7 @@ it.each(
 it.each([
   'method=GET path=/a?status=200,status=200 status=500',
   'GET /a?status=200 500 3 ms',
+  String.raw`{ann} Processed request: 0.1sec 59B 500 "GET /a HTTP/1.1" "\" 200 \"GET /a HTTP/1.1\""`,
   String.raw`${common} "GET /a HTTP/1.1" 500 1 "status=200" "\"GET /a HTTP/1.1\" 200 1"`,
   JSON.stringify({ agent: '"GET / HTTP/1.1" 200 "status":200', path: '/a', status: 500 }),
 ])('takes no status from what a client sent: %s', (text) => {
@@ -40,10 +41,20 @@ it.each([
 it.each([
   'DEBUG http://api:80 "GET /a HTTP/1.1" 500 12',
   'HTTP Request: GET http://api/a "HTTP/1.1 500 Internal Server Error"',
+  'DEBUG http://api:80 500 "GET /a HTTP/1.1"',
+  '10.0.0.9 0.002 200 503 "GET /a HTTP/1.1"',
   'msg=called url=http://api/a status=500',
   '[error] 7#7: connect() failed, request: "GET /a?status=200 HTTP/1.1", upstream: "http://10.0.0.2/a"',
 ])('finds no answer in %s', (text) => {
   expect(parseAccessLine(text)).toBeUndefined();
+});
+
+it.each([
+  'synapse.access.http.8008 - 643 - INFO - PUT-9 - 10.0.0.9 - 8008 - {@ann:example.org} Processed request: 0.192sec/0.019sec db=(0.015sec/0.028sec/10) 59B 502 "PUT /a HTTP/1.1" "Chat/2.4" [0 dbevts]',
+  'Processed request: 10.0sec/0.0sec 0B 502! "PUT /a HTTP/1.1" "Chat/2.4"',
+  '10.0.0.9 - - [07/Jan/2026:12:00:00 +0000] 502 "PUT /a HTTP/1.1" "Chat/2.4"',
+])('reads a status that comes before its request: %s', (text) => {
+  expect(parseAccessLine(text)).toMatchObject({ method: 'PUT', path: '/a', status: 502, userAgent: 'Chat/2.4' });
 });
 
 it('knows a health endpoint by its whole path', () => {
