@@ -54,6 +54,12 @@ conditions:
     helps: [rollback, restart]
     futile: [memory]
     next: Look in /proc/PID/fd for what leaks. A restart frees them for a while.
+  - id: go-disk-full
+    title: '* has no disk space left'
+    logs: ['(write|open|mkdir|sync) \S+: no space left on device']
+    role: symptom
+    futile: [restart, memory]
+    next: Free space or enlarge the volume, and find what fills it.
   - id: go-threads-exhausted
     title: '* cannot start another thread'
     logs: ['fatal error: (thread exhaustion|newosproc)']
@@ -64,3 +70,4 @@ tests:
   - { name: map-race in its log, logs: [recorded/map-race.log], causes: [go-map-race] }
   - { name: deadlock in its log, logs: [recorded/deadlock.log], causes: [go-deadlock] }
   - { name: open-files in its log, logs: [recorded/open-files.log], causes: [go-open-files] }
+  - { name: disk-full in its log, logs: [recorded/disk-full.log], causes: [go-disk-full] }

@@ -42,6 +42,12 @@ conditions:
     helps: [rollback, restart]
     futile: [memory]
     next: Look in /proc/PID/fd for what leaks. A restart frees them for a while.
+  - id: node-disk-full
+    title: '* has no disk space left'
+    logs: ['ENOSPC: no space left on device']
+    role: symptom
+    futile: [restart, memory]
+    next: Free space or enlarge the volume, and find what fills it.
   - id: node-module-missing
     title: '* lacks code that it needs'
     logs: ['Cannot find (module|package) \S', 'ERR_REQUIRE_ESM']
@@ -69,5 +75,6 @@ conditions:
 tests:
   - { name: heap-exhausted in its log, logs: [recorded/heap-exhausted.log], causes: [node-heap-exhausted] }
   - { name: open-files in its log, logs: [recorded/open-files.log], causes: [node-open-files] }
+  - { name: disk-full in its log, logs: [recorded/disk-full.log], causes: [node-disk-full] }
   - { name: module-missing in its log, logs: [recorded/module-missing.log], causes: [node-module-missing] }
   - { name: code-error in its log, logs: [recorded/code-error.log], causes: [node-code-error] }

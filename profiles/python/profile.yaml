@@ -60,6 +60,12 @@ conditions:
     helps: [rollback, restart]
     futile: [memory]
     next: Look in /proc/PID/fd for what leaks. A restart frees them for a while.
+  - id: python-disk-full
+    title: '* has no disk space left'
+    logs: ['\[Errno 28\] No space left']
+    role: symptom
+    futile: [restart, memory]
+    next: Free space or enlarge the volume, and find what fills it.
   - id: python-module-missing
     title: '* lacks code that it needs'
     logs: ['\b(ModuleNotFoundError|ImportError)[:(]']
@@ -86,5 +92,6 @@ tests:
   - { name: out-of-memory in its log, logs: [recorded/out-of-memory.log], causes: [python-out-of-memory] }
   - { name: pool-exhausted in its log, logs: [recorded/pool-exhausted.log], causes: [python-pool-exhausted] }
   - { name: open-files in its log, logs: [recorded/open-files.log], causes: [python-open-files] }
+  - { name: disk-full in its log, logs: [recorded/disk-full.log], causes: [python-disk-full] }
   - { name: module-missing in its log, logs: [recorded/module-missing.log], causes: [python-module-missing] }
   - { name: code-error in its log, logs: [recorded/code-error.log], causes: [python-code-error] }

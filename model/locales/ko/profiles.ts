@@ -101,6 +101,8 @@ export const profileTexts = {
   'Run mysqladmin flush-hosts, and find what aborts its handshakes, such as a TCP probe.':
     'mysqladmin flush-hosts를 실행하고, TCP 프로브처럼 핸드셰이크를 중단하는 것을 찾으세요.',
   '* has no disk space left': '*의 디스크 공간이 없음',
+  'Free space or enlarge the volume, and find what fills it.':
+    '공간을 비우거나 볼륨을 늘리고, 무엇이 디스크를 채우는지 찾으세요.',
   'Enlarge the volume or the size limit of the table, or purge binary logs that no replica needs.':
     '볼륨이나 테이블 크기 한도를 늘리거나, 레플리카에 필요 없는 바이너리 로그를 정리하세요.',
   'A data file of * is damaged': '*의 데이터 파일이 손상됨',
