@@ -8,9 +8,10 @@ import { errorLinesOf, logLevelOf } from './error-lines.ts';
  * - `handover`: it gave work to another workload.
  * - `progress`: any other line that a program may write for each piece of work.
  * - `error`: something failed.
+ * - `abandoned`: a client gave up waiting for its answer.
  * - `routine`: a health check, poll or heartbeat, which goes on whether or not work gets done.
  */
-export type LineKind = 'read' | 'write' | 'handover' | 'progress' | 'error' | 'routine';
+export type LineKind = 'read' | 'write' | 'handover' | 'progress' | 'error' | 'abandoned' | 'routine';
 
 export interface LineTemplate {
   /** Equal for lines that differ only in their values. It is made of log text, and so is never shown. */
@@ -29,6 +30,8 @@ const mailDomain = /@[\w-]+(?:\.[\w-]+)+/g;
 const calendarWord = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|AM|PM)$/;
 const routineWords =
   /heart ?beat|health|keep.?alive|liveness|readiness|(?<![a-z])(ping|pingreq|pingresp|pong|poll(s|ed|ing)?|tick|idle|alive|sleeping|waiting|leases?|scrap(e|ed|ing)|metrics|stats|checking|nothing to|(no|0) (new |more |pending )?(jobs?|tasks?|messages?|work|items?|events?)|(is|queue) empty)(?![a-z])/i;
+const abandonedWords =
+  /client (closed|disconnected|aborted|went away)|(connection (from|to) client|client connection) (lost|closed|reset)|request aborted|broken pipe|context cancell?ed/i;
 const handoverWords = /(?<![a-z])(enqueu|queued|publish|submitt|produced|producing|dispatch|scheduled|scheduling)/i;
 
 const isHealthRequest = ({ path = '', userAgent = '' }: AccessLine): boolean =>
@@ -71,5 +74,6 @@ export function lineKindOf(line: string): LineKind {
   const text = line.slice(0, limits.lineChars);
   if (logLevelOf(text) === 'warning' || errorLinesOf([{ atMs: 0, text }]).length > 0) return 'error';
   if (isRoutineLine(text)) return 'routine';
+  if (abandonedWords.test(text)) return 'abandoned';
   return handoverWords.test(text) ? 'handover' : 'progress';
 }

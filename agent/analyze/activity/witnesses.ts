@@ -2,7 +2,7 @@ import { infrastructureName } from '../../../model/cluster/infrastructure.ts';
 import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeak } from '../../../model/collections/memoize.ts';
 import { minuteMs, secondMs } from '../../../model/time.ts';
-import type { Meter } from '../../monitor/activity/meter.ts';
+import { type Meter, measure, periodAt } from '../../monitor/activity/meter.ts';
 import type { OutputMeter } from '../../monitor/activity/workload-activity.ts';
 import { isMetricsRelay } from '../../monitor/counter-subjects.ts';
 import { instancesWithProfiles } from '../../monitor/match-members.ts';
@@ -12,6 +12,7 @@ import type { ServiceScope } from '../services/readings.ts';
 import { calleesOf, callersOf, exportedBy } from '../services/service-graph.ts';
 import {
   accompaniedShareOf,
+  baselineOf,
   missedEventsMin,
   oneForOne,
   remainingShareOf,
@@ -234,6 +235,19 @@ export function demandInTraffic(scope: ServiceScope, witnessId: string, output: 
     goesOn(usage.cpu, demandRatio.fallen) &&
     isAccompaniedBy(scope, output, usage.activity.received);
   return continues ? { state: 'continues', witnessId } : unknownDemand;
+}
+
+/** Clients that leave are logged once, so only the lines after the first half minute of a stop count. */
+const leavingMs = 30 * secondMs;
+
+/** A server that hangs logs no request, and its clients send fewer while they wait. But it may log that they keep giving up. */
+export function demandInAbandonedRequests({ monitor, nowMs }: ServiceScope, id: string, output: StoppedOutput): Demand {
+  const abandoned = monitor.activity.of(id)?.abandoned;
+  if (abandoned === undefined || nowMs - abandoned.amount.lastAtMs > leavingMs) return unknownDemand;
+  const { amount, perS } = measure(abandoned, periodAt(output.sinceMs + leavingMs), periodAt(nowMs) + 1);
+  const usualPerS = baselineOf(abandoned, periodAt(output.sinceMs))?.perS ?? 0;
+  const haveRisen = amount >= expectedMin && perS >= 2 * usualPerS + linesPerOutput.request.min * output.usualPerS;
+  return haveRisen ? { state: 'continues', isFromText: true } : unknownDemand;
 }
 
 /** The kernel still receives requests for a server that has hung, which then uses hardly any CPU. */

@@ -8,6 +8,7 @@ import { type StoppedOutput, stoppedRatio, trendOf } from '../activity/stops.ts'
 import {
   clientsOf,
   type Demand,
+  demandInAbandonedRequests,
   demandInFallenCounts,
   demandInLines,
   demandInOwnTraffic,
@@ -193,6 +194,7 @@ function demandOfClients(scope: ServiceScope, id: string, output: StoppedOutput,
   const inLines = (ids: readonly string[]) =>
     weigh(ids.flatMap((other) => (['request', 'other'] as const).map((of) => demandInLines(scope, other, output, of))));
   return firstKnown(
+    () => demandInAbandonedRequests(scope, id, output),
     () => inLines(clientsOf(scope.topology, id)),
     () => (isRequestKind(kind) ? demandInOwnTraffic(scope, id, output) : unknownDemand),
     // Its neighbours give it no work, but if they rest too, the application has a lull.

@@ -4,7 +4,7 @@ import { type Meter, Tally } from './meter.ts';
 
 /** The lines of one log template that may show work. */
 export interface OutputMeter extends Meter {
-  readonly kind: Exclude<LineKind, 'error' | 'routine'>;
+  readonly kind: Exclude<LineKind, 'error' | 'abandoned' | 'routine'>;
 }
 
 export interface Outage {
@@ -27,6 +27,7 @@ export class WorkloadActivity {
   /** All lines that may show work. It also counts those whose words vary too much to form a template. */
   readonly output: OutputMeter = { ...newMeter(this.loggedMs), kind: 'progress' };
   readonly errors = newMeter(this.loggedMs);
+  readonly abandoned = newMeter(this.loggedMs);
   /** Microseconds of CPU time. */
   readonly cpu = newMeter();
   /** Network traffic, in bytes. */
@@ -61,6 +62,7 @@ export class WorkloadActivity {
     template?.amount.add(atMs, 1);
     const kind = template?.kind ?? (key === '' ? (ofRequest ?? 'routine') : this.#addRare(key, ofRequest, text, atMs));
     if (kind === 'error') this.errors.amount.add(atMs, 1);
+    else if (kind === 'abandoned') this.abandoned.amount.add(atMs, 1);
     else if (kind !== 'routine') {
       this.output.amount.add(atMs, 1);
       this.replicas.get(instanceId)?.amount.add(atMs, 1);
@@ -83,7 +85,8 @@ export class WorkloadActivity {
       this.#recent.set(structuredClone(key), recent);
     }
     const { kind } = recent;
-    if (kind === 'error' || kind === 'routine' || recent.atMs.push(atMs) < recurringLinesMin) return kind;
+    if (kind === 'error' || kind === 'abandoned' || kind === 'routine') return kind;
+    if (recent.atMs.push(atMs) < recurringLinesMin) return kind;
     this.#recent.delete(key);
     if (!this.#makeRoom(atMs)) return kind;
     const meter = { ...newMeter(this.loggedMs), kind };

@@ -143,6 +143,33 @@ test('error lines in place of the usual ones are a stall', () => {
   expectStall(watched.run(70), failsAtMs);
 });
 
+describe('an API that no longer logs any request', () => {
+  const stalledIds = (watched: WatchedStack) => stops(watched).flatMap(({ harm, entity }) => (harm ? entity.id : []));
+
+  test('has stalled if its clients keep giving up', () => {
+    const watched = start();
+    watched.stack.jobsPerS = 0;
+    watched.more.abandonedPerS = 1;
+    expect(new Set(stalledIds(watched.run(150)))).toEqual(new Set(['api']));
+    expect(pages(watched)).toHaveLength(1);
+  });
+
+  test('is idle if they have only left', () => {
+    const watched = start();
+    watched.stack.jobsPerS = 0;
+    watched.more.abandonedPerS = 5;
+    watched.run(20).more.abandonedPerS = 0;
+    expect(watched.run(300).summary().incidents).toEqual([]);
+  });
+
+  test('is idle if it has always logged as many that give up', () => {
+    const watched = watchActivity({ policy });
+    watched.more.abandonedPerS = 1;
+    watched.run(240).stack.jobsPerS = 0;
+    expect(watched.run(300).summary().incidents).toEqual([]);
+  });
+});
+
 describe.each<[string, ActivitySetup]>([
   ['logs and traffic', {}],
   ['logs alone', { hasNetwork: false }],

@@ -66,6 +66,7 @@ test.each([
   ['INFO enqueued job 17', 'handover'],
   ['DEBUG Sent heartbeat to prevent worker timeout', 'routine'],
   ['INFO fetched 0 messages', 'routine'],
+  ['INFO GET-355 - Connection from client lost before response was sent', 'abandoned'],
   ['ERROR job 17 was lost', 'error'],
 ])('%s is of the kind %s', (line, kind) => {
   expect(lineTemplateOf(line).kind ?? lineKindOf(line)).toBe(kind);
