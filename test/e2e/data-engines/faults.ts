@@ -41,8 +41,9 @@ const afterDriverIsRead = {
   async untilWatched(agent: ExampleAgent) {
     let described = '';
     const isRead = async () => {
-      described = (await agent.cli('describe', 'job/sums')).stdout;
-      return described.includes('executor') && !described.includes('not diagnosed in full');
+      const { code, stdout, stderr } = await agent.cli('describe', 'job/sums');
+      described = stdout + stderr;
+      return code === 0 && /executor \S+ on /.test(stdout) && !stdout.includes('not diagnosed in full');
     };
     await until('the agent has read the driver', waitTimeoutMs, isRead, () => described, 5_000);
   },
