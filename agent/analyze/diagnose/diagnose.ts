@@ -4,6 +4,7 @@ import { type Diagnosis, diagnosisConfidenceMin, type Evidence, type RankedCause
 import { isConditionSignal, type Signal } from '../../../model/signal.ts';
 import { type Statement, statement } from '../../../model/statement.ts';
 import type { Topology } from '../../monitor/topology.ts';
+import { causesByElimination } from '../services/repair-aftermath.ts';
 import { isServiceSymptom } from '../services/symptoms.ts';
 import { signalFilter } from '../signals/signal-index.ts';
 import { whyAlertsAloneGiveNoDiagnosis } from './alert-abstention.ts';
@@ -12,7 +13,7 @@ import { workloadChangeHypotheses } from './change-causes.ts';
 import { mergeConditionCauses } from './condition-causes.ts';
 import { credibleSignals } from './credible-signals.ts';
 import { engineStateHypotheses } from './engine-causes.ts';
-import { exhaustionHypotheses } from './exhaustion-causes.ts';
+import { exhaustionHypotheses, fulfilledPredictionHypotheses } from './exhaustion-causes.ts';
 import { type DiagnosisContext, type Hypothesis, hypothesisConfidence } from './hypothesis.ts';
 import { instanceHypotheses } from './instance-causes.ts';
 import { queueTrafficCauses, replicaGroupHypotheses, telemetryFaultHypotheses } from './load-causes.ts';
@@ -115,8 +116,12 @@ function allHypotheses(context: DiagnosisContext, withConditions: DiagnosisConte
     return awaited.length === 0 ? left : left.filter(({ id }) => !ofWaiting.get(id)?.length);
   };
   const rest = { ...context, own: others(context.own), all: others(context.all) };
-  const ofRules = rules.flatMap((rule) => rule(rule === operatorActionHypotheses ? context : rest));
-  return [...ofRules, ...serviceHypotheses(context, withConditions, [...ofRules, ...awaited]), ...awaited];
+  const fulfilled = fulfilledPredictionHypotheses(context, withConditions);
+  const ofRules = [...rules.flatMap((rule) => rule(rule === operatorActionHypotheses ? context : rest)), ...fulfilled];
+  const ofServices = serviceHypotheses(context, withConditions, [...ofRules, ...awaited]).filter(
+    ({ kind }) => fulfilled.length === 0 || !causesByElimination.includes(kind),
+  );
+  return [...ofRules, ...ofServices, ...awaited];
 }
 
 /**

@@ -167,6 +167,13 @@ export function isFault(signal: Signal): boolean {
   return !isLoadSignal(signal) || signal.metric === 'work.duration';
 }
 
+/** Harm is news to whoever was paged for its prediction, so it keeps an incident of its own. */
+function fulfilsPrediction(one: TrackedIncident): boolean {
+  const kind = diagnosedCause(one)?.kind;
+  const hasRunOut = kind === 'disk-fill' || kind === 'resource-leak' || kind === 'resource-exhaustion';
+  return hasRunOut && resourcesAmong(one.signals.values()).length === 0;
+}
+
 /** Sets of open incidents that were diagnosed with the same cause. The first of each set should continue the others. */
 export function incidentsWithSameCause({ cases }: IncidentRegistry): TrackedIncident[][] {
   if (cases.size < 2) return [];
@@ -175,6 +182,7 @@ export function incidentsWithSameCause({ cases }: IncidentRegistry): TrackedInci
       one.quietSinceMs === null &&
       diagnosedCause(one) &&
       !hasSecondFault(one) &&
+      !fulfilsPrediction(one) &&
       !one.signals.values().some(isSourceStaleSignal),
   );
   const byCause = Map.groupBy(current, (one) => {
