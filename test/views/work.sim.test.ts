@@ -60,10 +60,17 @@ function application(name: string, state: SliState, good: number, bad: number, i
   };
 }
 
+/** Adds another service, whose work is good. */
+function withSliOf(workloadId: string, own: ApplicationWork): ApplicationWork {
+  const good = application(own.name, 'good', 61, 0).slis.map((sli) => ({ ...sli, id: workloadId, workloadId }));
+  return { ...own, state: 'good', slis: [...good, ...own.slis] };
+}
+
 test.each([
   [application('shop', 'good', 61, 0), /^no failed or late work; shop\/web: 61 of 61/],
   [{ ...application('shop', 'good', 61, 0), unmeasuredIds: ['shop/web'] }, /^not known, since the work of shop\/web/],
   [{ ...application('shop', 'good', 61, 0), unmeasuredIds: ['shop/load'] }, /^no failed or late work/],
+  [withSliOf('shop/gateway', application('shop', 'unknown', 0, 0)), /^not known yet; shop\/web: no requests/],
   [application('shop', 'good', 99, 1), /^shop\/web: 99 of 100/],
   [application('shop', 'unknown', 0, 2), /^not known yet; shop\/web: 0 of 2/],
   [application('shop', 'bad', 0, 44, false), /^Requests fail at shop\/web .* 0 of 44 requests good \(access log\)/],

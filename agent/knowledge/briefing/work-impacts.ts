@@ -191,13 +191,16 @@ export function describeUnharmedWork(
   const doubtful = slis.filter(
     ({ state, reason, counts }) => counts.bad > 0 || state === 'bad' || reason === 'unmeasured',
   );
-  const all = leadingSlis([...doubtful, ...slis]).map((sli) =>
+  // The good work of other services says nothing of one that counts none.
+  const silent = slis.filter(({ state, workloadId }) => state === 'unknown' && faultyIds.includes(workloadId));
+  const all = leadingSlis([...doubtful, ...silent, ...slis]).map((sli) =>
     statement('about', { what: sli.workloadId, why: describeSli(sli) }),
   );
   const counted = statement('each', { all });
   const unmeasuredId = faultyIds.find((id) => applications.some(({ unmeasuredIds }) => unmeasuredIds?.includes(id)));
   if (unmeasuredId !== undefined)
     return templated(phrase('not known, since the work of {0} is not measured; {1}'), unmeasuredId, counted);
-  if (applications.some(({ state }) => state === 'unknown')) return templated(phrase('not known yet; {0}'), counted);
+  if (silent.length > 0 || applications.some(({ state }) => state === 'unknown'))
+    return templated(phrase('not known yet; {0}'), counted);
   return doubtful.length > 0 ? counted : templated(phrase('no failed or late work; {0}'), counted);
 }
