@@ -1,10 +1,11 @@
 import { bringsInstanceUp, settingsOf } from '../../../model/actions.ts';
 import { lastingChangeOf } from '../../../model/changes/outstanding-change.ts';
+import { workloadHoldsData } from '../../../model/cluster/stored-data.ts';
 import { memoizeWeakById } from '../../../model/collections/memoize.ts';
 import { type Instance, type Inventory, isInstanceReady } from '../../../model/inventory.ts';
 import { phrase } from '../../../model/messages/language.ts';
 import type { Plan, RepairExpectation } from '../../../model/plan.ts';
-import { signalTraits } from '../../../model/signal.ts';
+import { type Signal, signalTraits } from '../../../model/signal.ts';
 import { type Statement, statement, templated } from '../../../model/statement.ts';
 import { minuteMs } from '../../../model/time.ts';
 import { faultyDependencies } from '../../analyze/health/dependencies.ts';
@@ -173,21 +174,24 @@ const withNeededInstances = memoizeWeakById((topology: Topology, id) =>
   ),
 );
 
-/** Whether a plan brings back some instances while others that the same work needs are still down, and await their turn. */
-export function isPartOfRecovery(
+/**
+ * The instances that are still down and await their turn, while a plan brings back others for the same work. They are `peers` if
+ * they are only further replicas without data, so that the plan's own can work without them. Null if there are none.
+ */
+export function othersDownOf(
   plan: Plan,
   { instanceIds = [], changedIds, onsetMs = 0 }: AttemptGoal,
   topology: Topology,
   knowledge?: AttemptKnowledge,
-): boolean {
-  if (knowledge === undefined || instanceIds.length === 0 || plan.proposal !== undefined) return false;
+): 'peers' | 'needed' | null {
+  if (knowledge === undefined || instanceIds.length === 0 || plan.proposal !== undefined) return null;
   // A restart of what was up brings nothing back, so only the work can show that it helped.
-  if (instanceIds.every((id) => plan.blastRadius.healthyInstances.includes(id))) return false;
+  if (instanceIds.every((id) => plan.blastRadius.healthyInstances.includes(id))) return null;
   const related = withAllCallees(topology, [...withAllCallers(topology, changedIds)]);
   const ownIds = knowledge.incidents.get(plan.incidentId)?.signalIds ?? [];
   const withNeeds = (id: string) => withNeededInstances(topology, id);
   const needed = new Set(instanceIds.flatMap(withNeeds));
-  return knowledge.signals.values().some(({ id, kind, entity, trust, sinceMs }) => {
+  const down = knowledge.signals.values().filter(({ id, kind, entity, trust, sinceMs }) => {
     if (signalTraits[kind].instance !== 'down' || trust !== undefined || instanceIds.includes(entity.id)) return false;
     if (sinceMs < onsetMs - oneOutageMs) return false;
     return (
@@ -196,6 +200,17 @@ export function isPartOfRecovery(
       withNeeds(entity.id).some((key) => needed.has(key))
     );
   });
+  const isPeer = ({ entity }: Signal) =>
+    !topology.groupsOfInstance.get(entity.id)?.length &&
+    servicesBehind(topology, entity).some(
+      (id) => changedIds.includes(id) && !workloadHoldsData(topology.workloads.get(id)),
+    );
+  let found: 'peers' | null = null;
+  for (const signal of down) {
+    if (!isPeer(signal)) return 'needed';
+    found = 'peers';
+  }
+  return found;
 }
 
 /** The started instances that have exited. A restart policy can bring one back between two readings, which only its count shows. */

@@ -23,7 +23,8 @@ export interface AttemptReadings {
   /** The instances that the plan restarted, replaced or added. */
   readonly started: readonly Instance[];
   readonly overwritten: Statement | null;
-  readonly isPartOfRecovery: boolean;
+  /** The plan is one step of a larger recovery, unless this is null. */
+  readonly othersDown: 'peers' | 'needed' | null;
   readonly secondFault: Statement | null;
   /** An outage of a dependency around the plan, whose end may be what brought the work back. */
   readonly outage: Statement | null;

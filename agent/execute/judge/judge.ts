@@ -49,8 +49,8 @@ export function judge(attempt: AttemptReadings, last: AttemptWatch): Judged {
     return { judgement: { result: 'inconclusive', why: overwritten, isFinal }, watch: { ...watch, goodSinceMs: null } };
   }
 
-  // One step of a larger recovery may succeed by readiness.
-  if (holds && attempt.isPartOfRecovery) {
+  // One step of a larger recovery may succeed by readiness, unless it could have brought some work back and has not.
+  if (holds && (attempt.othersDown === 'needed' || (attempt.othersDown === 'peers' && !isStillWithoutWork(attempt)))) {
     const why = templated(phrase('this is one step of a recovery; other instances are still down'));
     return { judgement: { result: 'succeeded', why, verifiedBy: 'readiness' }, watch };
   }
@@ -82,6 +82,17 @@ export function judge(attempt: AttemptReadings, last: AttemptWatch): Judged {
     judgement: judgeFault(attempt, readings, watch),
     watch: { ...watch, goodSinceMs: null, unsteadyAtMs: isUnsteady ? nowMs : watch.unsteadyAtMs },
   };
+}
+
+/** Whether the changed workloads count their work and usually do some, and none has succeeded since the plan although it may be due. */
+function isStillWithoutWork({ work, goal }: AttemptReadings): boolean {
+  const own = work.slis.filter(
+    ({ before, isDecisive }) =>
+      isDecisive && goal.changedIds.includes(before.sli.workloadId) && before.usual.goodPerMs > 0,
+  );
+  const hasNone = ({ before, after }: SliOfAttempt) =>
+    !after.work?.good && after.reason !== 'unmeasured' && (after.reason !== 'idle' || isWorkLost(before));
+  return own.length > 0 && own.every(hasNone);
 }
 
 /** Only trusted counts can take a change back, and only once its own downtime has left them. */

@@ -12,7 +12,7 @@ import type { Execution, ExecutionContext } from '../execution.ts';
 import type { AttemptReadings } from './attempt.ts';
 import {
   hasFaultReturned,
-  isPartOfRecovery,
+  othersDownOf,
   readCrashes,
   readExits,
   readNewErrors,
@@ -89,7 +89,7 @@ export function readAttempt(execution: Execution, context: ExecutionContext, hol
     started,
     hasTelemetry: scope.telemetry !== undefined,
     overwritten: context.knowledge || repairs ? whyNotInPlace(execution, topology) : null,
-    isPartOfRecovery: isPartOfRecovery(plan, goal, topology, context.knowledge),
+    othersDown: othersDownOf(plan, goal, topology, context.knowledge),
     secondFault: secondFaultOf(plan, goal, scope),
     outage: outage?.why ?? null,
     isUndoUndecided: execution.experiment?.finding?.result === 'undecided',

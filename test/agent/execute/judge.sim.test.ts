@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { renderForDisplay } from '../../../model/messages/render.ts';
 import type { Observation } from '../../../model/observation.ts';
 import { Night, presetPolicy } from '../../fixtures/task-stack/night.ts';
@@ -47,6 +47,32 @@ test('a restart that empties the queue by failing every job has failed', () => {
   untilAction(watched);
   for (const n of [1, 2, 3]) watched.stack.set(`worker-${n}`, { version: 'failing' });
   expect(outcomeOf(watched.run(400))?.result).toBe('failed');
+});
+
+describe('the restart of the first of three hung workers', () => {
+  const workerIds = ['worker-1', 'worker-2', 'worker-3'];
+
+  function firstOutcome(isCured: boolean) {
+    const watched = start({ countsWork: true });
+    const { stack, kernel } = watched;
+    const hang = () => {
+      for (const id of workerIds) stack.deaf.add(id);
+    };
+    hang();
+    if (!isCured) kernel.every(200, kernel.nowMs(), hang);
+    watched.run(60);
+    for (const id of workerIds) stack.set(id, { ready: false });
+    expect(untilAction(watched).actions).toEqual(['instance.restart worker-1']);
+    return watched.run(180).records.find((record) => record.type === 'outcome');
+  }
+
+  test('is a step of the recovery once it has done some work', () => {
+    expect(firstOutcome(true)).toMatchObject({ result: 'succeeded', verifiedBy: 'readiness' });
+  });
+
+  test('is no success if it is ready and does no work', () => {
+    expect(firstOutcome(false)).toMatchObject({ result: 'failed' });
+  });
 });
 
 test('a measure that stayed good proves nothing: the start of a spare replica succeeds by readiness', () => {
