@@ -19,9 +19,12 @@ const levelField = /\b(?:level|severity|lvl|levelname)\\?"?\s*[=:]\s*\\?"?(\w+)/
 const levelWord =
   /\b(TRACE|DEBUG|INFO|NOTICE|LOG|WARN(?:ING)?|ERR(?:OR)?|SEVERE|CRIT(?:ICAL)?|FATAL|PANIC|EMERG)\b|\[(trace|debug|info|notice|warn(?:ing)?|error|crit|emerg)\]|^([IWEF])\d{4} /;
 const errorStart = /^(\S+ ){0,2}(error|fatal|panic)\b[: ]|^Traceback|^[\w.$]*(Error|Exception)\b/i;
-/** Client errors and routine disconnects, which a healthy server logs all day. */
+/** A client has given up waiting. A healthy server logs that all day. */
+export const clientDisconnect =
+  /client (closed|disconnected|aborted|went away)|connection from client lost|broken pipe|context cancell?ed/i;
+/** Client errors and other routine. */
 const routine =
-  /client (closed|disconnected|aborted|went away|error|sent)|broken pipe|context cancell?ed|handshake error from|favicon|(status|code|HTTP\S*)\W{1,3}(400|404|409|422|499)\b|\b(404 not found|400 bad request)|validation (failed|error)|the object has been modified|\b(0|no) (errors|failures)\b/i;
+  /client (error|sent)|handshake error from|favicon|(status|code|HTTP\S*)\W{1,3}(400|404|409|422|499)\b|\b(404 not found|400 bad request)|validation (failed|error)|the object has been modified|\b(0|no) (errors|failures)\b/i;
 /** How a script, or a library without levels, reports a failure and its reason. */
 const statedFailure = /\b(error|failed|rejected)"?: ?"?(?!null|nil|none|false)[a-z{]/i;
 const recovered = /succeeded|recovered|reconnected|success/i;
@@ -39,7 +42,7 @@ export function logLevelOf(text: string): 'error' | 'warning' | 'info' | null {
  */
 function isError(text: string, recovers: boolean): boolean {
   const level = logLevelOf(text);
-  if (level === 'info' || routine.test(text)) return false;
+  if (level === 'info' || clientDisconnect.test(text) || routine.test(text)) return false;
   if (level === 'error') return true;
   return !recovers && (errorSignatureOf(text) !== undefined || (level === null && statedFailure.test(text)));
 }

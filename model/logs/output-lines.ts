@@ -1,6 +1,6 @@
 import { isHealthPath } from '../telemetry/http-work.ts';
 import { type AccessLine, parseAccessLine } from './access-line.ts';
-import { errorLinesOf, logLevelOf } from './error-lines.ts';
+import { clientDisconnect, errorLinesOf, logLevelOf } from './error-lines.ts';
 
 /**
  * What a log line says about a workload's work.
@@ -30,8 +30,6 @@ const mailDomain = /@[\w-]+(?:\.[\w-]+)+/g;
 const calendarWord = /^(Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|AM|PM)$/;
 const routineWords =
   /heart ?beat|health|keep.?alive|liveness|readiness|(?<![a-z])(ping|pingreq|pingresp|pong|poll(s|ed|ing)?|tick|idle|alive|sleeping|waiting|leases?|scrap(e|ed|ing)|metrics|stats|checking|nothing to|(no|0) (new |more |pending )?(jobs?|tasks?|messages?|work|items?|events?)|(is|queue) empty)(?![a-z])/i;
-const abandonedWords =
-  /client (closed|disconnected|aborted|went away)|(connection (from|to) client|client connection) (lost|closed|reset)|request aborted|broken pipe|context cancell?ed/i;
 const handoverWords = /(?<![a-z])(enqueu|queued|publish|submitt|produced|producing|dispatch|scheduled|scheduling)/i;
 
 const isHealthRequest = ({ path = '', userAgent = '' }: AccessLine): boolean =>
@@ -74,6 +72,6 @@ export function lineKindOf(line: string): LineKind {
   const text = line.slice(0, limits.lineChars);
   if (logLevelOf(text) === 'warning' || errorLinesOf([{ atMs: 0, text }]).length > 0) return 'error';
   if (isRoutineLine(text)) return 'routine';
-  if (abandonedWords.test(text)) return 'abandoned';
+  if (clientDisconnect.test(text)) return 'abandoned';
   return handoverWords.test(text) ? 'handover' : 'progress';
 }
