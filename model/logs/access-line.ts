@@ -59,7 +59,7 @@ const textFormats = (
     // Synapse, and custom formats of nginx. A number after another may be a size.
     [
       'status-first',
-      String.raw`^[^"]*(?<!\s[\d.]+|://\S+) (?<status>[1-5]\d\d)!? ${request}(?: "(?<userAgent>${quoted})")?`,
+      String.raw`^[^"]*(?= \d{3}!? ")(?<!\s[\d.]+|://\S+) (?<status>[1-5]\d\d)!? ${request}(?: "(?<userAgent>${quoted})")?`,
     ],
     ['morgan', String.raw`${prefix}${verb} (?<path>/\S*) (?:HTTP/[\d.]+ )?${status}(?: |$)`],
     ['serilog', String.raw`${prefix}HTTP "?${verb}"? "?(?<path>/[^"\s]*)"? responded ${status} in \d`],
